@@ -161,6 +161,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -261,6 +267,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -357,6 +369,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -562,6 +580,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -742,6 +766,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -846,6 +876,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -944,6 +980,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -1156,6 +1198,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -1286,6 +1334,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -1384,6 +1438,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -1531,6 +1591,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -1651,6 +1717,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -1737,6 +1809,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -1876,6 +1954,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -2010,6 +2094,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -2091,6 +2181,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -2267,6 +2363,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -2354,6 +2456,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -2514,6 +2622,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -2582,6 +2696,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -2664,6 +2784,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -2756,6 +2882,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -2875,6 +3007,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -3015,6 +3153,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -3071,6 +3215,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -3144,6 +3294,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -3239,6 +3395,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -3318,6 +3480,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -3402,6 +3570,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -3500,6 +3674,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -3570,6 +3750,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -3667,6 +3853,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -3780,6 +3972,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -3929,6 +4127,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -3984,6 +4188,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -4093,6 +4303,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -4181,6 +4397,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -4236,6 +4458,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -4336,6 +4564,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -4420,6 +4654,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -4485,6 +4725,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -4567,6 +4813,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -4667,6 +4919,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -4836,6 +5094,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -4938,6 +5202,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -5008,6 +5278,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -5160,6 +5436,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -5308,6 +5590,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -5417,6 +5705,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -5501,6 +5795,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -5603,6 +5903,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -5667,6 +5973,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -5736,6 +6048,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -5839,6 +6157,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -5895,6 +6219,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -5967,6 +6297,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -6022,6 +6358,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -6118,6 +6460,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -6195,6 +6543,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -6253,6 +6607,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -6447,6 +6807,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -6559,6 +6925,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -6631,6 +7003,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -6699,6 +7077,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -6782,6 +7166,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -6888,6 +7278,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -7036,6 +7432,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -7107,6 +7509,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -7260,6 +7668,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -7409,6 +7823,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -7494,6 +7914,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -7589,6 +8015,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -7678,6 +8110,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -7745,6 +8183,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -7832,6 +8276,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -7999,6 +8449,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -8069,6 +8525,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -8231,6 +8693,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -8333,6 +8801,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -8469,6 +8943,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -8580,6 +9060,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -8643,6 +9129,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -8766,6 +9258,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -8840,6 +9338,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -8991,6 +9495,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -9061,6 +9571,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -9233,6 +9749,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -9317,6 +9839,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -9456,6 +9984,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -9550,6 +10084,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -9658,6 +10198,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -9730,6 +10276,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -9814,6 +10366,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -10039,6 +10597,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -10222,6 +10786,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -10275,6 +10845,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -10378,6 +10954,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -10507,6 +11089,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -10578,6 +11166,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -10726,6 +11320,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -10811,6 +11411,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -10929,6 +11535,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -11004,6 +11616,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "409":
           description: "Conflict with the current state; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -11136,6 +11754,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -11207,6 +11831,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "404":
           description: "Not found"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -11358,6 +11988,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -11444,6 +12080,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "412":
           description: "The resource has changed since it was read"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -11593,6 +12235,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -14330,6 +14978,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/OAuthError"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/OAuthError"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -14435,6 +15089,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/OAuthError"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/OAuthError"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -14520,6 +15180,12 @@ paths:
                 "$ref": "#/components/schemas/OAuthError"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/OAuthError"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -14648,6 +15314,12 @@ paths:
                 "$ref": "#/components/schemas/OAuthError"
         "415":
           description: "Unsupported Content-Type"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/OAuthError"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -15156,6 +15828,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -15211,6 +15889,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
@@ -15330,6 +16014,12 @@ paths:
             "application/json":
               schema:
                 "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
         "429":
           description: "Too many requests; see Retry-After"
           content:
@@ -15392,6 +16082,12 @@ paths:
                 "$ref": "#/components/schemas/ErrorResponse"
         "403":
           description: "Permission denied"
+          content:
+            "application/json":
+              schema:
+                "$ref": "#/components/schemas/ErrorResponse"
+        "421":
+          description: "This member cannot serve the request; the error gives the reason"
           content:
             "application/json":
               schema:
