@@ -198,14 +198,15 @@ struct RoleCommandTests {
         func revocation(_ subject: String) -> Revoke { Revoke(.subject(subject, before: nil), reason: nil) }
         #expect(log.apply(revocation("shop/last"), by: holder).refusal == nil)
         #expect(log.apply(revocation("shop/more"), by: holder).refusal == .roleShareFull)
-        #expect(log.apply(revocation("shop/last"), by: holder, after: 2_000).refusal == nil, "this needs no new entry")
+        let repeated = log.apply(revocation("shop/last"), by: holder, after: 2_000)
+        #expect(repeated.refusal == .roleShareFull, "each revocation of a subject has its own entry")
         log.apply(Self.issued("a"), by: holder)
         let replacement = ChangeCertificate.Replacement(
             fingerprint: Fixtures.fingerprint("b"), certificate: [1],
             formerUntil: Fixtures.startSeconds + Fixtures.hour, allowance: .until(0))
         #expect(
             log.apply(ChangeCertificate(fingerprint: Fixtures.fingerprint("a"), replacement: replacement)).refusal
-                == .limitReached)
+                == .roleShareFull)
         #expect(log.apply(revocation("shop/more")).refusal == nil)
     }
 
