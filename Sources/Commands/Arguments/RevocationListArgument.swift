@@ -1,5 +1,6 @@
 import Crypto
 import Intake
+import Notation
 
 /// Reads the CRL files that a command names.
 enum RevocationListArgument {
@@ -17,9 +18,7 @@ enum RevocationListArgument {
 
     /// A CA may keep its certificate, its key and its CRL in one PEM file.
     static func withoutPrivateKey(_ bytes: [UInt8], from path: String) throws(CommandFailure) -> [UInt8] {
-        let hasKey: Bool =
-            !RevocationListFile.isDER(bytes) && PlainText.searchable(bytes).utf8.contains("PRIVATE KEY-----".utf8)
-        guard hasKey else { return bytes }
+        guard !RevocationListFile.isDER(bytes), hasPrivateKey(bytes) else { return bytes }
         // The member skips a damaged CRL beside a valid one, with a warning.
         do throws(RevocationListError) {
             return Array(
@@ -29,6 +28,18 @@ enum RevocationListArgument {
         } catch {
             throw .refused("\(path): \(error)")
         }
+    }
+
+    /// The standard library's search for a sequence takes seconds for a large CRL, so this visits only the hyphens.
+    private static func hasPrivateKey(_ bytes: [UInt8]) -> Bool {
+        let text = [UInt8](PlainText.searchable(bytes).utf8)
+        let label = [UInt8]("PRIVATE KEY".utf8)
+        var start: Int = 0
+        while let hyphen: Int = text.span.firstIndex(of: UInt8(ascii: "-"), from: start) {
+            if text[..<hyphen].suffix(label.count).elementsEqual(label) { return true }
+            start = hyphen + 1
+        }
+        return false
     }
 
     /// Throws before it converts a file that exceeds the limit together with the earlier ones.
