@@ -30,16 +30,9 @@ enum RevocationListArgument {
         }
     }
 
-    /// The standard library's search for a sequence takes seconds for a large CRL, so this visits only the hyphens.
+    /// The standard library's search for a sequence takes seconds for a large CRL.
     private static func hasPrivateKey(_ bytes: [UInt8]) -> Bool {
-        let text = [UInt8](PlainText.searchable(bytes).utf8)
-        let label = [UInt8]("PRIVATE KEY".utf8)
-        var start: Int = 0
-        while let hyphen: Int = text.span.firstIndex(of: UInt8(ascii: "-"), from: start) {
-            if text[..<hyphen].suffix(label.count).elementsEqual(label) { return true }
-            start = hyphen + 1
-        }
-        return false
+        !ArraySlice(PlainText.searchable(bytes).utf8).positions(of: "PRIVATE KEY-").isEmpty
     }
 
     /// Throws before it converts a file that exceeds the limit together with the earlier ones.

@@ -37,7 +37,7 @@ struct ByteClass: Sendable {
 
 extension ArraySlice<UInt8> {
     /// The positions at which a short text begins.
-    func positions(of text: String) -> [Int] {
+    package func positions(of text: String) -> [Int] {
         let pattern = [UInt8](text.utf8)
         return indices.filter { self[$0] == pattern[0] && self[$0...].starts(with: pattern) }
     }
