@@ -8,8 +8,12 @@ package enum APIKeyText {
     /// 43 base62 characters hold 256 bits.
     static let randomCount: Int = 43
     private static let checksumCount: Int = 6
+    /// The highest first digit of a checksum, which has only 32 bits.
+    private static let checksumDigitMax = UInt8(ascii: "4")
     /// The number of characters after the underscore that ends the prefix.
     static let tailCount: Int = randomCount + checksumCount
+    /// The number of letters and digits that may adjoin one end of a key without its prefix, as in `-p` or `%20`.
+    static let adjoiningCountMax: Int = 8
     private static let digits = [UInt8]("0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz".utf8)
     private static let underscore = UInt8(ascii: "_")
     /// The largest multiple of 62 in a byte. Random bytes from this value on are discarded, because they would make
@@ -57,17 +61,25 @@ package enum APIKeyText {
         word.indices.dropLast(tailCount).compactMap { position in
             guard word[position] == underscore else { return nil }
             let end: Int = position + 1 + tailCount
-            guard word[position + 1..<end].allSatisfy(isBase62) else { return nil }
+            guard word[end - checksumCount] <= checksumDigitMax, word[position + 1..<end].allSatisfy(isBase62) else {
+                return nil
+            }
             let starts: Range<Int> = max(word.startIndex, position - prefixBytesMax)..<position
             return starts.reversed().lazy.map { word[$0..<end] }.first(where: isWellFormed)
         }
     }
 
+    /// The keys in a text, even if hyphens, spaces or other punctuation divide them.
+    static func divided(in text: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
+        text.contains(underscore) ? embedded(in: ArraySlice(text.filter(isKeyCharacter))) : []
+    }
+
     /// The parts of a word that have the form of a key without its prefix and underscore.
     static func tails(in word: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
-        ByteClass.alphanumeric.runs(in: word, lengthMin: tailCount).filter {
-            $0.count == tailCount && !SecretFormats.isPlaceholder($0)
+        let runs: [ArraySlice<UInt8>] = ByteClass.alphanumeric.runs(in: word, lengthMin: tailCount).filter {
+            $0.count <= tailCount + adjoiningCountMax && !SecretFormats.isPlaceholder($0)
         }
+        return runs.flatMap { [$0.prefix(tailCount), $0.suffix(tailCount)] }
     }
 
     /// The keys that these words contain, or that they become with one of the prefixes. Each has a correct checksum.

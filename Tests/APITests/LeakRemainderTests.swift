@@ -58,7 +58,8 @@ struct LeakRemainderTests {
             let split = #""\#(key.dropLast(19))".concat("\#(key.suffix(19))")"#
             let partial = [
                 split, "mysql -p\(key.dropLast(6))", "API_KEY_\(key.dropLast(3))", "x-\(key.dropLast(19))...",
-                String(repeating: "long-", count: 120) + key.dropLast(19),
+                String(repeating: "long-", count: 120) + key.dropLast(19), "mysql -p\(key.dropLast(19))",
+                "mysql -vp\(key.dropLast(19))",
             ]
             for text in partial {
                 #expect(try await remaining(in: text) == 1, "\(text)")
@@ -73,17 +74,25 @@ struct LeakRemainderTests {
         }
     }
 
-    @Test("an API key is found without its prefix, and inside a longer secret", arguments: ["crd", "acme_live"])
+    @Test(
+        "an API key is found without its prefix, divided, and in a longer secret",
+        arguments: ["crd", "acme_live"])
     func completedKey(prefix: String) async throws {
         try await ServedMember.with { served in
             let body: JSON = [
                 "subject": "shop", "scopes": ["app"], "audience": "api", "api_key": true, "prefix": .string(prefix),
             ]
             let key = try #require(try await served.operate("POST", "/1.0/tokens", body)["token"]?.stringValue)
-            let inputs = [
+            var inputs = [
                 LeakedText(#"x("\#(prefix)_").concat("\#(key.suffix(49))")"#).all, ["API_KEY_\(key)"],
                 LeakedText(String(repeating: "long-", count: 120) + key.suffix(49)).all,
+                LeakedText("mysql -p\(key.suffix(49))").all, LeakedText("\(key.suffix(49))12345678").all,
             ]
+            for divider in ["-", "\u{2010}\n", "- ", " | "] {
+                inputs += [1, 5, 20, 43, 49].map {
+                    LeakedText("key: \(key.dropLast($0))\(divider)\(key.suffix($0)).").all
+                }
+            }
             for secrets in inputs {
                 let plan = try await served.operate(
                     "POST", "/1.0/revoke", ["secrets": .strings(secrets), "dry_run": true])

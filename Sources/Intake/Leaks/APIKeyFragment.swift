@@ -4,6 +4,7 @@ package struct APIKeyFragment {
     private static let digitsMin: Int = 12
     /// Enough to find the fragment in a text, and of no use for guessing the key.
     private static let shownDigitCount: Int = 4
+    private static let optionLettersMax: Int = 4
 
     private let head: ArraySlice<UInt8>
     private let digits: ArraySlice<UInt8>
@@ -42,14 +43,19 @@ package struct APIKeyFragment {
         APIKeyText.embedded(in: text).last.map { String(decoding: $0, as: UTF8.self) }
     }
 
-    /// The longest one that precedes the underscore. It may be the end of a longer word, as in `-pcrd_`, only if enough
-    /// follows to compute the key.
+    /// The longest one that precedes the underscore. It may be the end of a longer word only after options, as in
+    /// `-pcrd_`, or if enough follows to compute the key.
     package func prefix(among prefixes: Set<String>) -> String? {
         let starts: [Int] = head.suffix(APIKeyText.prefixBytesMax).indices.filter { start in
             let beginsWord: Bool = start == head.startIndex || !ByteClass.alphanumeric.contains(head[start - 1])
-            return beginsWord || digits.count >= APIKeyText.randomCount
+            return beginsWord || Self.isShortOptions(head[..<start]) || digits.count >= APIKeyText.randomCount
         }
         return starts.map { String(decoding: head[$0...], as: UTF8.self) }.first(where: prefixes.contains)
+    }
+
+    /// Whether the text is a hyphen and a few letters, such as `-p` or `-vp`.
+    private static func isShortOptions(_ text: ArraySlice<UInt8>) -> Bool {
+        text.first == UInt8(ascii: "-") && text.dropFirst().count <= optionLettersMax
     }
 
     private var isRandom: Bool {

@@ -56,6 +56,7 @@ struct LeakSearch {
 
     private mutating func search(_ layer: Layer) {
         pem.read(layer.bytes)
+        secrets.formUnion(APIKeyText.divided(in: layer.bytes))
         let wrapped = WrappedLines(layer.bytes)
         for line in wrapped.lines {
             searchWords(of: line, depth: layer.depth)
