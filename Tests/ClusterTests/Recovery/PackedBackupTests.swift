@@ -48,6 +48,10 @@ extension ClusterTests {
                 reset; tar -czf b/a.tar.gz earlier; tar -cz good | base64 > b/a.tar.gz.asc; fails a.tar.gz.asc
                 reset; sed 's/CERTIFICATE/PGP SIGNATURE/' ca.crt > b/a.tar.gz.asc; passes
                 sed 's/CERTIFICATE/PGP SIGNED MESSAGE/' ca.crt > b/a.tar.gz.sha256.asc; touch b/a.tar.gz.done; passes
+                touch b/a.tar.gz.ok; tar -cv good > /dev/null 2> b/a.tar.gz.list; b2sum good/* > b/a.tar.gz.b2; passes
+                reset; tar -cz good | openssl enc -aes256 -pbkdf2 -k x > b/a.tar.gz.enc.done; fails a.tar.gz.enc.done
+                reset; echo "vault:v1:$(tar -cz good | base64 -w0)" > b/a.tar.gz.vault; fails a.tar.gz.vault
+                reset; echo 'Not Found' > b/a.tar.gz; fails a.tar.gz
                 reset; tar -cf n.bak good; tar -czf b/a.tgz n.bak; fails a.tgz
                 reset; tar -czf b/a.gz good; passes; cp earlier/*.audit b; fails a.gz
                 reset; gzip < $export > b/audit.jsonl.gz; cp earlier/*.audit b; fails audit.jsonl.gz

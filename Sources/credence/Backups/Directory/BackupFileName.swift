@@ -11,8 +11,10 @@ struct BackupFileName {
 
     private static let archiveSuffixes: Set<String> = [".tar", ".tgz", ".tbz", ".tbz2", ".txz", ".tzst", ".zip"]
 
-    /// Also set if another suffix follows, as in `a.audit.gz`, unless that is the suffix of a checksum, a marker or a log.
+    /// Also set if another suffix follows, as in `a.audit.gz`, unless that is the suffix of a checksum or a signature.
     let kind: Kind?
+    /// Whether the last suffix is that of a marker, a listing or a log.
+    let endsAsNote: Bool
     /// `PREFIX-TIME`, which a scheduled backup shares with its export.
     private(set) var stem: String?
     /// The time of a scheduled backup in Unix seconds.
@@ -23,7 +25,7 @@ struct BackupFileName {
     init(_ path: String) {
         let name: String = path.split(separator: "/").last.map(String.init) ?? ""
         let suffixes: [String] = name.split(separator: ".").dropFirst().map { ".\($0)" }
-        if name.contains(/(?i)\.((md5|sha\d+)(sum|\.txt)?|(check)?sum|sig|minisig|done|log|lst)$/) {
+        if name.contains(/(?i)\.((md5|sha\d+)(sum|\.txt)?|(check)?sum|sig|minisig)$/) {
             kind = nil
         } else if suffixes.contains(where: Self.archiveSuffixes.contains) {
             kind = .archive
@@ -32,6 +34,7 @@ struct BackupFileName {
         } else {
             kind = suffixes.contains(BackupDirectory.backupSuffix) ? .backup : nil
         }
+        endsAsNote = name.contains(/(?i)\.(done|ok|complete|lock|log(\.\d+)?|lst|list|manifest|b2|\w+sums)$/)
         lastEntry = LogExport.lastEntry(ofFileNamed: name)
         guard let match = name.firstMatch(of: /^.*-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z/) else { return }
         stem = String(match.0)

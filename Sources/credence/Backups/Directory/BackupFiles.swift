@@ -95,10 +95,14 @@ struct BackupFiles {
     private mutating func add(_ path: String) throws(CommandFailure) {
         let isNamedAsBackup: Bool = path.hasSuffix(BackupDirectory.backupSuffix)
         let isNamedAsExport: Bool = path.hasSuffix(LogExport.suffix)
-        let isNamedAsArchive: Bool = BackupFileName(path).kind == .archive && !isNamedAsBackup && !isNamedAsExport
+        let name = BackupFileName(path)
+        let isNamedAsArchive: Bool = name.kind == .archive && !isNamedAsBackup && !isNamedAsExport
         var start: [UInt8] = []
+        var isNote: Bool = false
         do throws(FileError) {
             start = try PrivateFile.read(path, from: 0, countMax: Self.magicBytes)
+            let isText: Bool = PlainText.hasUTF16Mark(start) || start.allSatisfy { $0 >= UInt8(ascii: "\t") }
+            isNote = start.starts(with: Self.signatureHeader.utf8) || (name.endsAsNote && isText)
         } catch .permissionDenied where isNamedAsBackup || isNamedAsExport {
             // A file that this user cannot open is not damaged, and may have the newest changes.
             throw .refused("permission denied for \(path); make it readable for this user, or move it away")
@@ -109,8 +113,8 @@ struct BackupFiles {
             add(packed: path, format: compression.description)
         } else if Self.kind(ofStart: start) == .archive {
             add(packed: path, format: "a tar archive")
-        } else if isNamedAsArchive, !start.starts(with: Self.signatureHeader.utf8) {
-            add(packed: path, format: "an archive")
+        } else if isNamedAsArchive, !isNote {
+            add(packed: path, format: "named like an archive")
         } else if isNamedAsBackup || Backup.isOne(path) {
             do throws(BackupFault) { backups.append(ListedBackup(path: path, backup: try Backup.describe(path))) } catch
             {
