@@ -115,7 +115,7 @@ package struct RevocationPlan: Sendable {
 
     // MARK: What the revocation stops
 
-    /// Stored tokens that are valid only as long as one of these certificates or clients is.
+    /// Stored tokens that are valid only as long as one of these certificates or clients is, or the holder's token.
     private static func dependents(of items: [AccessItem], _ holder: Match, in view: TokenView, at now: Int64)
         -> [AccessItem]
     {
@@ -130,6 +130,14 @@ package struct RevocationPlan: Sendable {
         // Only a token that a client obtained has origin claims. A subject that equals the client's ID is not enough.
         tokens += clients.flatMap {
             state.tokens(ofSubject: state.oauthClients[$0]?.subject ?? $0).filter { $0.originClaims != nil }
+        }
+        // An exchange keeps the subject.
+        if holder.kind == .token, let subject: String = holder.subject {
+            tokens += state.tokens(ofSubject: subject).filter { record in
+                guard record.originClaims != nil else { return false }
+                return StoredTokenRules.token(of: record, in: view, at: now)?.lineage.tokenIDs.contains(holder.id)
+                    == true
+            }
         }
         var seenIDs: Set<String> = []
         return tokens.filter { seenIDs.insert($0.id).inserted }
