@@ -52,6 +52,7 @@ struct TokenIdentity {
             keyVersion = version
             subject = VerifiedToken.importedSubject(keyID: id)
             if claims.allow == nil { faults.append(.missing(["Allow"])) }
+            lineage = TokenLineage(ofNodeToken: claims.object)
             scopes = VerifiedToken.scopes(of: claims, &faults)
         case .issuer(let record, let key, let id, let requiresOwners):
             method = .issuer

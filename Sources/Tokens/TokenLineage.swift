@@ -29,6 +29,9 @@ package struct TokenLineage: Sendable {
     /// count as issued at the sign-in time (OpenID Connect Core 1.0 §2). A revoked user therefore has to sign in again.
     init(ofSignIn claims: JWTClaims) { issuedAt = claims.object["auth_time"]?.integerValue }
 
+    /// The lineage of a token in the format of Forest and Lotus, which has no parents.
+    init(ofNodeToken claims: JSONObject) { person = claims[Self.personClaim]?.stringValue }
+
     /// Malformed lineage claims are faults. If they were ignored, the token could outlive its revoked parents.
     init(_ claims: borrowing JWTClaims, faults: inout [TokenFault]) {
         tokenIDs = Self.ids(in: "parent_jti", claims, &faults)

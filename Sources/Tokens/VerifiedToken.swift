@@ -152,7 +152,7 @@ package final class VerifiedToken: Sendable {
     /// - Parameter previous: the presented secret of an API key, if a rotation has replaced it.
     init(
         stored record: borrowing NamedTokenRecord, method: VerificationMethod = .cluster,
-        previous: StoredAPIKey.PreviousSecret? = nil, issuer: String?
+        previous: StoredAPIKey.PreviousSecret? = nil, lineage: TokenLineage = TokenLineage(), issuer: String?
     ) {
         self.method = method
         keyID = record.keyID
@@ -179,7 +179,7 @@ package final class VerifiedToken: Sendable {
         signedClaims = nil
         cachedRevocationName = nil
         binding = record.certificateFingerprint.map(Binding.certificate) ?? .none
-        lineage = TokenLineage()
+        self.lineage = lineage
         foreign = nil
         client = nil
         authorityClient = nil

@@ -53,7 +53,7 @@ enum Registry {
             IssuerRecord.self, changes: NewIssuer.self, ChangeIssuer.self, RemoveIssuer.self, SetIssuerKeys.self,
             NoteIssuerFetch.self, AskForIssuerKeys.self, AddIssuerRule.self, RemoveIssuerRule.self),
         Thing(RemovedIssuerRecord.self),
-        Thing(PersonRecord.self, changes: NoteSignIn.self, ForgetPeople.self),
+        Thing(PersonRecord.self, PeopleStartRecord.self, changes: NoteSignIn.self, ForgetPeople.self),
         Thing(AuthorityRecord.self, changes: NewAuthority.self, ChangeAuthority.self, RemoveAuthority.self),
         Thing(
             RevocationListRecord.self, RevokedSerialsRecord.self, changes: BeginRevocationList.self,

@@ -1,6 +1,7 @@
 import Cluster
 import EventLoop
 import JOSE
+import Notation
 import Raft
 import Testing
 import Tokens
@@ -138,6 +139,42 @@ struct PeopleTests {
 
             _ = try await kit.send("POST", "/1.0/subjects/resume", request)
             #expect(try await kit.working(session, own[0], ownKey) == [true, true, true])
+        }
+    }
+
+    @Test("a suspension covers a node token that the person's own token created", arguments: ["read", "admin"])
+    func nodeToken(permission: String) async throws {
+        try await StaffKit.with { kit in
+            let session = try await kit.signIn("pat")
+            // The trace cannot tell these two apart, because they have the same subject.
+            let body: JSONObject = ["subject": "ops", "scopes": ["admin"], "audience": .null]
+            var namedBody = body
+            namedBody["name"] = "backend"
+            let call: JSON = [
+                "jsonrpc": "2.0", "id": 1, "method": "Filecoin.AuthNew", "params": [[.string(permission)]],
+            ]
+            var tokens: [String] = []
+            for body in [body, namedBody] {
+                let response = try await kit.served.send("POST", "/rpc/v1", call, token: kit.create(by: session, body))
+                let bytes = try #require(response.json["result"]?.stringValue.flatMap { Base64.decode($0) })
+                tokens.append(String(decoding: bytes, as: UTF8.self))
+            }
+            let result = try await kit.served.operate("POST", "/1.0/subjects/suspend", ["subject": "corp:pat"])
+            #expect(try await kit.working(tokens[0], tokens[1]) == [false, true])
+            let listed = result["still_works"]?.arrayValue?.count { $0["kind"] == "token" }
+            #expect(listed == (permission == "admin" ? 2 : 1))
+        }
+    }
+
+    @Test("the plan for a provider's token stops the session that it was exchanged for")
+    func exchangedSession() async throws {
+        try await StaffKit.with { kit in
+            let idToken = try kit.provider.token(["aud": "credence", "sub": "pat", "groups": ["operators"]])
+            #expect(try await MockTokenIssuer.exchange(idToken, kit.served).status == 200)
+            let session = try #require(Array(kit.served.member.view.state.tokens(ofSubject: "corp:pat")).first)
+            let plan = try await kit.served.operate("POST", "/1.0/revoke", ["text": .string(idToken), "dry_run": true])
+            func ids(_ list: String) -> [String] { (plan[list]?.arrayValue ?? []).compactMap { $0["id"]?.stringValue } }
+            #expect(ids("stops").contains(session.id) && !ids("still_works").contains(session.id))
         }
     }
 

@@ -31,8 +31,9 @@ extension RPCMethod {
         result: Parameter(
             name: "token", isRequired: true, schema: ["type": "string", "description": "The token, base64-encoded."])
     ) { (request, params) async throws(RPCFailure) in
-        let wanted = try NodeTokenRequest(rpc: params)
+        var wanted = try NodeTokenRequest(rpc: params)
         let exchange = request.exchange
+        wanted.person = exchange.caller.presentedToken.flatMap { exchange.member.view.tokens.person(actingThrough: $0) }
         // The console makes tokens that are in the list.
         if exchange.caller.isConsole { throw .call(.failed("a console session cannot create node tokens; use `credence auth create-token`")) }
         let token: String

@@ -75,8 +75,7 @@ struct SubjectCommand: Noun {
             guard result.suspended else { return "\(name) is not suspended on any member." }
             let text: String = "\(name) is suspended on every member."
             guard result.remainder.stillWorksCount != 0 else { return text }
-            guard result.email == nil else { return text + " Review the list above, which keeps working." }
-            return text + " That covers its tokens and API keys, but no client or certificate."
+            return text + " That does not cover the list above."
         }
     }
 }

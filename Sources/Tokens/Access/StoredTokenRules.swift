@@ -24,7 +24,9 @@ enum StoredTokenRules {
     static func token(of record: NamedTokenRecord, in view: TokenView, at now: Int64) -> VerifiedToken? {
         if record.apiKey != nil { return VerifiedToken(stored: record, issuer: view.issuer) }
         if view.state.importedKeys[record.keyID] != nil {
-            return VerifiedToken(stored: record, method: .imported, issuer: nil)
+            let claims: JSONObject? = record.originClaims.flatMap { try? JSON(parsing: $0) }?.objectValue
+            let lineage = TokenLineage(ofNodeToken: claims ?? [:])
+            return VerifiedToken(stored: record, method: .imported, lineage: lineage, issuer: nil)
         }
         guard let key: SigningKeyRecord = view.state.signingKeys[record.keyID], !key.isRetired(at: now) else {
             return nil

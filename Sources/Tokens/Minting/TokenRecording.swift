@@ -29,11 +29,13 @@ extension TokenDraft {
 
 extension MintedToken {
     /// The record of a token in the format of Forest and Lotus. Nil unless it has the admin scope.
-    package func nodeTokenRecord() -> RecordToken? {
+    package func nodeTokenRecord(person: String? = nil) -> RecordToken? {
         guard scopes.contains(ScopeSet.administration) else { return nil }
-        return RecordToken(
+        var record = RecordToken(
             id: id, name: MintRequest.administratorName, subject: subject, scopes: scopes, keyID: keyID,
             issuedAt: issuedAt, expiresAt: expiresAt)
+        record.originClaims = person.map { StoredTokenRules.originClaims(of: [TokenLineage.personClaim: .string($0)]) }
+        return record
     }
 
     /// The audit entry of a token that is not stored. Nil unless the setting `audit_tokens` requires one.

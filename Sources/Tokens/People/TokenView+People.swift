@@ -1,5 +1,6 @@
 internal import HashTreeCollections
 internal import JOSE
+internal import Raft
 package import TrustStore
 
 /// A JWT acts as the issuer's user who creates it if it has no name, or if its subject is their address. No list shows which
@@ -7,14 +8,16 @@ package import TrustStore
 extension TokenView {
     /// The value of `MintRequest.person` for a token that this caller creates.
     package func person(behind request: MintRequest, createdWith caller: VerifiedToken) -> String? {
-        guard state.supports(.people), let digest: String = person(actingThrough: caller) else { return nil }
+        guard let digest: String = person(actingThrough: caller) else { return nil }
         let hasOwnAddress: Bool = state.people(withAddress: request.subject).contains {
             Principal.digest(of: $0.subject) == digest
         }
         return request.name == nil || hasOwnAddress ? digest : nil
     }
 
-    private func person(actingThrough token: VerifiedToken) -> String? {
+    /// The person as whom an unnamed token acts if this token creates it.
+    package func person(actingThrough token: VerifiedToken) -> String? {
+        guard state.supports(.people) else { return nil }
         if token.issuerRevocationName != nil { return Principal.digest(of: token.subject) }
         if let digest: String = token.lineage.person { return digest }
         // An unnamed admin token from before `Feature.people` has no claim, but its record names its creator.
@@ -92,6 +95,19 @@ extension TokenView {
                 && $0.trace.steps.dropFirst().allSatisfy { suspension.aliases.contains($0.principal) }
         }.map(\.subject)
         return Set(subjects).filter { !suspension.aliases.contains(Principal.digest(of: $0)) }.sorted()
+    }
+
+    /// The last second in which a suspended administrator can have issued a token that acts as them, but is no longer stored.
+    /// The suspension cannot recognize what such a token created. Nil if all of that has ended.
+    func unattributedTokensIssuedUntil(by suspension: SuspensionRecord, of subject: String, at now: Int64) -> Int64? {
+        let mayAdminister: Bool = state.person(subject)?.scopes.contains(ScopeSet.administration) ?? true
+        guard mayAdminister, let person: String = suspension.person, let until: Int64 = state.unattributedUntil,
+            mayHaveValidTokens(issuedUntil: until, at: now)
+        else { return nil }
+        // A revocation that covers the earliest possible descendant of the person covers all of them.
+        var earliestDescendant = IssuanceTrace()
+        earliestDescendant.add(IssuanceTrace.Step(principal: person, index: .zero, seconds: 0))
+        return state.revocation(covering: earliestDescendant) == nil ? until : nil
     }
 
     /// An admin token is always stored, and gets a default name if it has none.

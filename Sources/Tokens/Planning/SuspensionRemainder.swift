@@ -1,5 +1,6 @@
 internal import HashTreeCollections
 internal import JOSE
+internal import Notation
 package import TrustStore
 
 /// The access of an owner that the suspension of its subject does not reach. It comes from the plan of a revocation.
@@ -23,19 +24,30 @@ package struct SuspensionRemainder: Sendable {
                 return isSuspendedOwner ? nil : entry
             }
         }
-        stillWorks = (roles == nil ? Self.untracedTokens(of: subject, in: view) : []) + planned
+        stillWorks = (roles == nil ? Self.untracedTokens(of: subject, in: view, at: now) : []) + planned
         warnings = plan.identityWarnings
     }
 
-    private static func untracedTokens(of subject: String, in view: TokenView) -> [PlanEntry] {
+    private static func untracedTokens(of subject: String, in view: TokenView, at now: Int64) -> [PlanEntry] {
         guard let suspension: SuspensionRecord = view.state.suspension(of: subject) else { return [] }
-        return view.omittedAliases(of: suspension).map { alias in
+        let isKnown: Bool = view.state.person(subject) != nil
+        let options: [String] = (isKnown ? [] : ["--unseen"]) + ["--with-descendants"]
+        func entry(id: String, _ tokens: String) -> PlanEntry {
             PlanEntry(
-                kind: "descendant_tokens", id: alias,
-                summary: "Any unnamed tokens that this person issued as \(alias) before feature level 9. "
-                    + "Revoking them also revokes all that this person created for others",
-                remedy: .revoke(subject, kind: .owner, options: ["--with-descendants"]))
+                kind: "descendant_tokens", id: id,
+                summary: tokens + ". Revoking them also revokes all that this person created for others",
+                remedy: .revoke(subject, kind: .owner, options: options))
         }
+        let ofAliases: [PlanEntry] = view.omittedAliases(of: suspension).map {
+            entry(id: $0, "Any unnamed tokens that this person issued as \($0) before feature level 9")
+        }
+        guard let until: Int64 = view.unattributedTokensIssuedUntil(by: suspension, of: subject, at: now) else {
+            return ofAliases
+        }
+        let earlier: String =
+            "If this person was an administrator before the upgrade on \(RFC3339.text(until)), and then gave one of their "
+            + "unnamed tokens the admin scope or a role: any unnamed tokens that were issued with it"
+        return ofAliases + [entry(id: subject, earlier)]
     }
 
     /// Nil if a suspension rejects the token. An admin token is marked as such.

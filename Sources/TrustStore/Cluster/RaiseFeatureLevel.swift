@@ -34,6 +34,9 @@ package struct RaiseFeatureLevel: AppliedChange {
             step.listAudiencesOfClients()
             step.expireCachedGrants()
         }
+        if !step.state.supports(.people), level >= Feature.people.level {
+            step.beginAttributingTokens()
+        }
         step.putMeta { $0.featureLevel = level }
         return step.done(String(level))
     }

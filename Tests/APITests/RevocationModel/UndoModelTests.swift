@@ -54,14 +54,17 @@ private final class UndoModel {
             var route = caller.pick(routes + ["POST /oauth2/token", "POST /rpc/v1"])
             if case .client = caller.credential?.secret { route = "POST /oauth2/token" }
             for credential in try await ModelOperations.all[route]?(caller) ?? [] {
-                if ["POST /1.0/tokens", "POST /oauth2/token"].contains(route) { notePerson(of: credential) }
+                if ["POST /1.0/tokens", "POST /oauth2/token", "POST /rpc/v1"].contains(route) {
+                    notePerson(of: credential)
+                }
                 credentials.append(credential)
             }
         }
     }
 
-    /// A token without a name acts as the user who created it.
+    /// A JWT without a name acts as the user who created it.
     private func notePerson(of token: ModelCredential) {
+        guard case .token(let text) = token.secret, text.hasPrefix("eyJ") else { return }
         let isUnnamed = token.identifiers.count == 3
         guard isUnnamed, let creator = caller.credential, case .token = creator.secret else { return }
         people[token.id] = creator.owner.hasPrefix("corp:") ? creator.owner : people[creator.id]
