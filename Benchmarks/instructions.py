@@ -141,7 +141,7 @@ class Leader:
         self.send(self.tls, [Request(path, {"Authorization": f"Bearer {credential}"})] * CONNECTIONS)
 
     def verify_certificate(self, certificate: str) -> None:
-        request = Request("/auth/certificate/client-cert", {"Client-Cert": certificate})
+        request = Request(f"/auth/certificate/client-cert{PROJECT_QUERY}", {"Client-Cert": certificate})
         self.send(self.loopback, [request] * CONNECTIONS)
 
     def issue(self, burst: int) -> None:

@@ -115,7 +115,7 @@ row_verify() {
 
 # ---------------------------------------------------------------- certificate
 
-certificate_path=/auth/certificate/client-cert
+certificate_path='/auth/certificate/client-cert?project=plant'
 
 # Writes the credentials file of a new trusted certificate. Returns 1 if the member has no route for it.
 issue_certificate() { # name

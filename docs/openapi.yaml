@@ -13612,7 +13612,7 @@ paths:
         -
           name: project
           in: query
-          description: "Project that a restricted certificate must have."
+          description: "Project that a restricted certificate must have. Without it, only an unrestricted certificate passes."
           schema:
             type: string
         -
@@ -13691,7 +13691,7 @@ paths:
         -
           name: project
           in: query
-          description: "Project that a restricted certificate must have."
+          description: "Project that a restricted certificate must have. Without it, only an unrestricted certificate passes."
           schema:
             type: string
         -
@@ -13761,7 +13761,7 @@ paths:
         -
           name: project
           in: query
-          description: "Project that a restricted certificate must have."
+          description: "Project that a restricted certificate must have. Without it, only an unrestricted certificate passes."
           schema:
             type: string
         -
@@ -13831,7 +13831,7 @@ paths:
         -
           name: project
           in: query
-          description: "Project that a restricted certificate must have."
+          description: "Project that a restricted certificate must have. Without it, only an unrestricted certificate passes."
           schema:
             type: string
         -
@@ -13901,7 +13901,7 @@ paths:
         -
           name: project
           in: query
-          description: "Project that a restricted certificate must have."
+          description: "Project that a restricted certificate must have. Without it, only an unrestricted certificate passes."
           schema:
             type: string
         -
@@ -13971,7 +13971,7 @@ paths:
         -
           name: project
           in: query
-          description: "Project that a restricted certificate must have."
+          description: "Project that a restricted certificate must have. Without it, only an unrestricted certificate passes."
           schema:
             type: string
         -
@@ -14029,7 +14029,7 @@ paths:
       operationId: envoyCertificateAuthGet
       tags:
         - verification
-      summary: "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project"
+      summary: "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project. Without it, only an unrestricted certificate passes"
       x-credence-scope: none
       security: []
       parameters:
@@ -14083,7 +14083,7 @@ paths:
       operationId: envoyCertificateAuthPost
       tags:
         - verification
-      summary: "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project"
+      summary: "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project. Without it, only an unrestricted certificate passes"
       x-credence-scope: none
       security: []
       parameters:
@@ -14137,7 +14137,7 @@ paths:
       operationId: envoyCertificateAuthPut
       tags:
         - verification
-      summary: "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project"
+      summary: "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project. Without it, only an unrestricted certificate passes"
       x-credence-scope: none
       security: []
       parameters:
@@ -14191,7 +14191,7 @@ paths:
       operationId: envoyCertificateAuthPatch
       tags:
         - verification
-      summary: "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project"
+      summary: "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project. Without it, only an unrestricted certificate passes"
       x-credence-scope: none
       security: []
       parameters:
@@ -14245,7 +14245,7 @@ paths:
       operationId: envoyCertificateAuthDelete
       tags:
         - verification
-      summary: "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project"
+      summary: "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project. Without it, only an unrestricted certificate passes"
       x-credence-scope: none
       security: []
       parameters:
@@ -14299,7 +14299,7 @@ paths:
       operationId: envoyCertificateAuthOptions
       tags:
         - verification
-      summary: "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project"
+      summary: "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project. Without it, only an unrestricted certificate passes"
       x-credence-scope: none
       security: []
       parameters:

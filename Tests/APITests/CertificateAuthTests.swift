@@ -62,8 +62,9 @@ struct CertificateAuthTests {
                     ])
             }
             #expect(
-                try await served.send("GET", Self.path + "?consistency=linearizable", fields: Self.header(certificate))
-                    .status == 200)
+                try await served.send(
+                    "GET", Self.path + "?project=lab&consistency=linearizable", fields: Self.header(certificate)
+                ).status == 200)
             _ = try await served.operate("POST", "/1.0/revocations", ["certificate": .string(certificate.fingerprint)])
             for value in Self.forms(of: certificate.der) {
                 let answer = try await served.send("GET", Self.path, fields: ["Client-Cert: \(value)"], over: .clear)
@@ -77,7 +78,9 @@ struct CertificateAuthTests {
         try await ServedMember.with { served async throws in
             let header = Self.header(try await Self.trusted(served, ["restricted": .bool(isRestricted)]))
             let answer = try await served.send("GET", Self.path, fields: header)
-            #expect(answer.fields["x-auth-projects"] == "" && answer.fields["x-auth-restricted"] == "\(isRestricted)")
+            #expect(answer.status == (isRestricted ? 403 : 200))
+            #expect(
+                isRestricted || answer.fields["x-auth-projects"] == "" && answer.fields["x-auth-restricted"] == "false")
             #expect(
                 try await served.send("GET", Self.path + "?project=p", fields: header).status
                     == (isRestricted ? 403 : 200))
@@ -94,7 +97,7 @@ struct CertificateAuthTests {
                 try Certificate(der: try #require(served.member.view.state.members.values.first).certificate))
             let envoy = "/auth/envoy-certificate/page?project=plant&x=%zz"
             let cases: [(target: String, fields: [String], status: Int)] = [
-                (Self.path + "?project=any", admin, 200), (Self.path, restricted, 200),
+                (Self.path + "?project=any", admin, 200), (Self.path, restricted, 403), (envoy, restricted, 403),
                 (Self.path + "?project=other", restricted, 403), (Self.path, metrics, 403), (Self.path, member, 403),
                 (Self.path, [], 401), (Self.path, Self.header(try Self.selfSigned()), 401),
                 (Self.path, ["Client-Cert: :{http.request.tls.client.certificate_der_base64}:"], 401),

@@ -285,19 +285,20 @@ class Chains(Scenario):
     def test_a_proxy_gets_the_user_principal_name_only_on_request(self) -> None:
         def ask(client: Identity, query: str) -> tuple[int, str | None]:
             headers = {"Cert": quote(client.certificate.read_text())}
-            response = self.get(self.cluster.leader, f"/auth/certificate/cert?consistency=linearizable{query}", headers)
+            path = f"/auth/certificate/cert?project=office&consistency=linearizable{query}"
+            response = self.get(self.cluster.leader, path, headers)
             return response.status, response.getheader("X-Auth-Name")
 
         def card(name: str, *principals: bytes) -> Identity:
             names = [x509.OtherName(PRINCIPAL_NAME, b"\x0c" + bytes([len(text)]) + text) for text in principals]
             return self.issuing.client(name, x509.SubjectAlternativeName(names))
 
-        self.trust(self.issuing.file)
+        self.trust(self.issuing.file, "--project", "office")
         john = card("john", b"jsmith2@corp.example")
         self.assertEqual(ask(john, ""), (200, "john"))
         self.assertEqual(ask(john, "&name=upn"), (200, "jsmith2@corp.example"))
         self.assertEqual(ask(john, "&name=email"), (400, None))
         entry = card("entry", b"admin@corp.example")
-        self.credence("trust", "add-certificate", entry.certificate, "--restricted")
+        self.credence("trust", "add-certificate", entry.certificate, "--project", "office")
         for client in (self.phone, entry, card("two", b"a@corp", b"b@corp"), card("trick", b"admin@corp\0x")):
             self.assertEqual(ask(client, "&name=upn"), (403, None), client.certificate.stem)

@@ -98,6 +98,9 @@ struct CertificateAuth {
         if let project, !ProjectAccess(record).includes(project) {
             throw refusal(denial, certificate, "it is restricted to other projects")
         }
+        if project == nil, record.isRestricted, view.state.supports(.namedAccess) {
+            throw refusal(denial, certificate, "it is restricted, and the check names no project")
+        }
         var name: String = record.name
         if source == .principalName {
             // A client with a trust store entry may have signed its own certificate.

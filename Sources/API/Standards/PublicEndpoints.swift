@@ -112,7 +112,11 @@ enum PublicEndpoints {
         id: "certificateAuth", tag: .verification, access: .open, availability: .inPlaintext, result: .noJSON,
         summary: "Check the client certificate that a proxy forwards in the request header that the path names",
         query: [
-            EndpointDocument.Parameter(name: "project", summary: "Project that a restricted certificate must have."),
+            EndpointDocument.Parameter(
+                name: "project",
+                summary:
+                    "Project that a restricted certificate must have. Without it, only an unrestricted certificate passes."
+            ),
             EndpointDocument.Parameter(
                 name: "name", schema: .values(["upn"]),
                 summary:
@@ -124,7 +128,7 @@ enum PublicEndpoints {
     private static let checkingCertificateForEnvoy = EndpointDocument(
         id: "envoyCertificateAuth", tag: .verification, access: .open, availability: .inPlaintext, result: .noJSON,
         summary:
-            "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project",
+            "Check the client certificate in the Client-Cert header for Envoy's ext_authz, ignoring the rest of the path and the query. The Credence-Project header sets the required project. Without it, only an unrestricted certificate passes",
         statuses: [200, 401, 403, 503])
 
     private static let verifyingBoundToken = EndpointDocument(

@@ -18,7 +18,7 @@ package enum Notice {
     package static let rejectedCertificate: String =
         "Members reject this certificate. To see why, run `credence trust explain FILE`."
     package static let entryOfAuthority: String =
-        "This is the certificate of a CA, and its entry admits none of the CA's clients. To trust them, run `credence authority add FILE --restricted`."
+        "This is the certificate of a CA, and its entry admits none of the CA's clients. To trust them, run `credence authority add FILE --project PROJECT`."
     package static let removedIssuedCertificate: String =
         "The cluster CA issued the removed certificate, so its CRL now lists it."
 

@@ -73,7 +73,7 @@ extension AuthorityCommand {
             guard chain.allSatisfy(\.isAuthority) else {
                 throw .refused(
                     "\(file): this is not a CA certificate (it needs basicConstraints CA:TRUE and keyUsage keyCertSign); "
-                        + "to trust a client certificate, run `credence trust add-certificate \(ShellWord.quoted(file)) --restricted`"
+                        + "to trust a client certificate, run `credence trust add-certificate \(ShellWord.quoted(file)) --project PROJECT`"
                 )
             }
             return chain

@@ -17,7 +17,7 @@ extension TrustCommand {
                 --csr, it signs the request and prints the certificate in PEM format, or writes it to --out.
 
                 Example:
-                  credence trust issue --name ci --out ci --restricted
+                  credence trust issue --name ci --out ci --project orders
                 """)
         @Option(help: "Common name of the certificate, also used as the name of its trust store entry.") var name:
             String

@@ -80,7 +80,7 @@ extension TrustCommand {
             abstract: "Add a client certificate to the trust store.",
             discussion: """
                 Example:
-                  credence trust add-certificate client.crt --name ci --restricted
+                  credence trust add-certificate client.crt --name ci --project orders
                 """)
         @Argument(help: "Certificate file.", completion: .file()) var file: String
         @Option(help: "Display name. Default: the certificate's common name.") var name: String?

@@ -31,7 +31,7 @@ package struct AuthorityWords {
     /// The command that adds a CA certificate with the settings of a trusted one, in backticks.
     func commandToAdd(like fingerprint: String?) -> String {
         guard let record: AuthorityRecord = fingerprint.flatMap({ view.state.authorities[$0] }) else {
-            return "`credence authority add FILE --restricted`"
+            return "`credence authority add FILE --project PROJECT`"
         }
         var words: [String] = ["credence authority add FILE"]
         if record.type != .client { words.append("--type \(record.type.rawValue)") }

@@ -40,7 +40,7 @@ struct CertificateWalk {
             add(
                 .list, .fail,
                 "certificate \(certificate.fingerprint.prefix(12)) is not in the trust store, and no CAs are trusted",
-                hint: namesakeHint ?? "to trust it, run `credence trust add-certificate FILE --restricted`")
+                hint: namesakeHint ?? "to trust it, run `credence trust add-certificate FILE --project PROJECT`")
             skip([.authority, .validity, .revocation, .crl])
         } else {
             add(.list, .skipped, "not in the trust store, so the trusted CAs are checked", hint: namesakeHint)
@@ -163,11 +163,12 @@ struct CertificateWalk {
             // `openssl req -x509` creates a self-signed CA certificate by default.
             let selfSignedHint: String =
                 certificate.isSelfSigned
-                ? "to trust this certificate directly, run `credence trust add-certificate FILE --restricted`; " : ""
+                ? "to trust this certificate directly, run `credence trust add-certificate FILE --project PROJECT`; "
+                : ""
             add(
                 .authority, .fail, "this is a CA certificate, not a client certificate",
                 hint: selfSignedHint
-                    + "to trust the certificates that it issues, run `credence authority add FILE --restricted`")
+                    + "to trust the certificates that it issues, run `credence authority add FILE --project PROJECT`")
             skip([.validity, .revocation, .crl])
         case .anybodysKey(let depth)?:
             let key = depth == 0 ? "the certificate's key" : "the key of the CA at depth \(depth)"
@@ -249,7 +250,9 @@ struct CertificateWalk {
         case .restricted:
             let projects: String =
                 record.projects.isEmpty ? "no projects" : "the projects " + record.projects.joined(separator: ", ")
-            add(.rights, .pass, "restricted: has no administrative access and can use \(projects)")
+            let limit: String =
+                view.state.supports(.namedAccess) ? "; a service's check must require one of its projects" : ""
+            add(.rights, .pass, "restricted: has no administrative access and can use \(projects)\(limit)")
         case .administrator:
             add(.rights, .pass, "cluster administrator")
         }
@@ -262,11 +265,11 @@ struct CertificateWalk {
         switch defect {
         case .unknownIssuer:
             renewalHint
-                ?? "\(issuer) is not a trusted CA; add it with `credence authority add FILE --restricted`. If it is an intermediate of a trusted CA, the client must send the intermediate certificate after its own, in the same file. Behind a proxy, the intermediate must be a trusted CA too"
+                ?? "\(issuer) is not a trusted CA; add it with `credence authority add FILE --project PROJECT`. If it is an intermediate of a trusted CA, the client must send the intermediate certificate after its own, in the same file. Behind a proxy, the intermediate must be a trusted CA too"
         case .selfSigned where depth == 0:
-            "the certificate is self-signed; to trust it directly, run `credence trust add-certificate FILE --restricted`"
+            "the certificate is self-signed; to trust it directly, run `credence trust add-certificate FILE --project PROJECT`"
         case .selfSigned:
-            "the chain ends in a root CA that is not trusted; add it with `credence authority add FILE --restricted`"
+            "the chain ends in a root CA that is not trusted; add it with `credence authority add FILE --project PROJECT`"
         case .wrongPurpose where depth == 0:
             "this is a server certificate: its extendedKeyUsage does not include clientAuth. Issue a client certificate"
         case .wrongPurpose:

@@ -46,8 +46,8 @@ enum OptionGuess {
         ),
         (
             ["trust add"], ["--name"],
-            "To trust a certificate file, run `credence trust add-certificate FILE --name NAME --restricted`. "
-                + "To create an enrollment token, run `credence trust add NAME --restricted`."
+            "To trust a certificate file, run `credence trust add-certificate FILE --name NAME --project PROJECT`. "
+                + "To create an enrollment token, run `credence trust add NAME --project PROJECT`."
         ),
         (
             ["audit", "audit list"], ["-f", "--follow", "-w", "--watch"],
