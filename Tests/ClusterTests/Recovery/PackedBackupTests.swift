@@ -51,6 +51,10 @@ extension ClusterTests {
                 touch b/a.tar.gz.ok; tar -cv good > /dev/null 2> b/a.tar.gz.list; b2sum good/* > b/a.tar.gz.b2; passes
                 reset; tar -cz good | openssl enc -aes256 -pbkdf2 -k x > b/a.tar.gz.enc.done; fails a.tar.gz.enc.done
                 reset; echo "vault:v1:$(tar -cz good | base64 -w0)" > b/a.tar.gz.vault; fails a.tar.gz.vault
+                for name in A.TAR.enc a.tar-2.enc a.tgz~; do
+                    reset; tar -cz good | openssl enc -aes256 -pbkdf2 -k x > b/$name; fails $name
+                done
+                reset; printf '\\xff\\xfeo\\0k\\0' > b/a.tar.log; touch b/a.target; passes
                 reset; echo 'Not Found' > b/a.tar.gz; fails a.tar.gz
                 reset; tar -cf n.bak good; tar -czf b/a.tgz n.bak; fails a.tgz
                 reset; tar -czf b/a.gz good; passes; cp earlier/*.audit b; fails a.gz

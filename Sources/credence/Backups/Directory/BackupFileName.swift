@@ -9,8 +9,6 @@ struct BackupFileName {
         case archive
     }
 
-    private static let archiveSuffixes: Set<String> = [".tar", ".tgz", ".tbz", ".tbz2", ".txz", ".tzst", ".zip"]
-
     /// Also set if another suffix follows, as in `a.audit.gz`, unless that is the suffix of a checksum or a signature.
     let kind: Kind?
     /// Whether the last suffix is that of a marker, a listing or a log.
@@ -27,7 +25,7 @@ struct BackupFileName {
         let suffixes: [String] = name.split(separator: ".").dropFirst().map { ".\($0)" }
         if name.contains(/(?i)\.((md5|sha\d+)(sum|\.txt)?|(check)?sum|sig|minisig)$/) {
             kind = nil
-        } else if suffixes.contains(where: Self.archiveSuffixes.contains) {
+        } else if name.contains(/(?i)\.(tar|tgz|tbz2?|txz|tzst|zip)([^a-z]|$)/) {
             kind = .archive
         } else if suffixes.contains(LogExport.suffix) {
             kind = .export
