@@ -166,6 +166,17 @@ struct PeopleTests {
         }
     }
 
+    @Test("a suspension covers what a token with the person's subject created")
+    func sameSubject() async throws {
+        try await StaffKit.with { kit in
+            try await kit.signIn("pat")
+            let issued = try await kit.served.mint("corp:pat", ["admin"])
+            let tokens = [try await kit.create(by: issued), try await kit.create(by: issued, ["name": "reports"])]
+            _ = try await kit.served.operate("POST", "/1.0/subjects/suspend", ["subject": "corp:pat"])
+            #expect(try await kit.working(issued, tokens[0], tokens[1]) == [false, false, true])
+        }
+    }
+
     @Test("the plan for a provider's token stops the session that it was exchanged for")
     func exchangedSession() async throws {
         try await StaffKit.with { kit in

@@ -20,12 +20,17 @@ extension TokenView {
         guard state.supports(.people) else { return nil }
         if token.issuerRevocationName != nil { return Principal.digest(of: token.subject) }
         if let digest: String = token.lineage.person { return digest }
-        // An unnamed admin token from before `Feature.people` has no claim, but its record names its creator.
-        guard token.trace.steps.count == 1, let record: NamedTokenRecord = state.namedTokens[token.tokenID],
-            Self.isUnnamed(record),
-            state.issuer(ofPrefixedSubject: record.createdBy) != nil
-        else { return nil }
-        return origin(of: token)
+        if isEarlierTokenOfUser(token) { return origin(of: token) }
+        // Someone else may have issued a token with the user's subject.
+        return state.issuer(ofPrefixedSubject: token.subject) == nil ? nil : Principal.digest(of: token.subject)
+    }
+
+    /// An unnamed admin token from before `Feature.people` has no claim, but its record names its creator.
+    private func isEarlierTokenOfUser(_ token: VerifiedToken) -> Bool {
+        guard token.trace.steps.count == 1, let record: NamedTokenRecord = state.namedTokens[token.tokenID] else {
+            return false
+        }
+        return Self.isUnnamed(record) && state.issuer(ofPrefixedSubject: record.createdBy) != nil
     }
 
     /// The change that suspends a subject. For an issuer's user, it also covers the tokens that act as them.
