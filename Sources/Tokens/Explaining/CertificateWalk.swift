@@ -250,8 +250,9 @@ struct CertificateWalk {
         case .restricted:
             let projects: String =
                 record.projects.isEmpty ? "no projects" : "the projects " + record.projects.joined(separator: ", ")
-            let limit: String =
-                view.state.supports(.namedAccess) ? "; a service's check must require one of its projects" : ""
+            let rule: String =
+                record.projects.isEmpty ? "; no service accepts it" : "; a service's check must require one of them"
+            let limit: String = view.state.supports(.namedAccess) ? rule : ""
             add(.rights, .pass, "restricted: has no administrative access and can use \(projects)\(limit)")
         case .administrator:
             add(.rights, .pass, "cluster administrator")
