@@ -59,7 +59,7 @@ struct LeakRemainderTests {
             let partial = [
                 split, "mysql -p\(key.dropLast(6))", "API_KEY_\(key.dropLast(3))", "x-\(key.dropLast(19))...",
                 String(repeating: "long-", count: 120) + key.dropLast(19), "mysql -p\(key.dropLast(19))",
-                "mysql -vp\(key.dropLast(19))",
+                "mysql -vp\(key.dropLast(19))", "mysql -abvp\(key.dropLast(19))",
             ]
             for text in partial {
                 #expect(try await remaining(in: text) == 1, "\(text)")
@@ -68,7 +68,7 @@ struct LeakRemainderTests {
                 split + "\n" + key, "API_KEY_\(key)x", "\(key.prefix(prefix.count + 8))...",
                 "\(prefix)_" + String(repeating: "x", count: 49), "\(prefix)_YourApiKeyGoesHere",
                 "ghp_" + key.suffix(36), "un\(prefix)_" + key.suffix(20),
-                "cookie=Qx7\(key.dropLast(4))-aB3dE6gH9jK2mN5p",
+                "cookie=Qx7\(key.dropLast(4))-aB3dE6gH9jK2mN5p", "-abcde\(key.dropLast(19))",
             ]
             for text in harmless { #expect(try await remaining(in: text) == nil, "\(text)") }
         }
@@ -98,6 +98,11 @@ struct LeakRemainderTests {
                     "POST", "/1.0/revoke", ["secrets": .strings(secrets), "dry_run": true])
                 #expect(plan["matches"]?.arrayValue?.count == 1 && plan["unrevoked_count"] == nil)
             }
+            let beyondLimit: JSON = [
+                "secrets": .strings(LeakedText("\(key.suffix(49))123456789").all), "dry_run": true,
+            ]
+            let missed = try await served.send("POST", "/1.0/revoke", beyondLimit)
+            #expect((missed.metadata["matches"]?.arrayValue ?? []).isEmpty, "\(missed)")
         }
     }
 
