@@ -45,6 +45,17 @@ struct CertificateAuthTests {
         ["Client-Cert: :\(Base64.encode(certificate.der)):"]
     }
 
+    @Test("an explanation says which checks a restricted certificate passes", arguments: [[], ["shop"]])
+    func explained(projects: [String]) async throws {
+        try await ServedMember.with { served async throws in
+            let certificate = try await Self.trusted(served, ["restricted": true, "projects": .strings(projects)])
+            let explanation = try await served.operate(
+                "POST", "/1.0/certificates/explain", ["certificate": .string(certificate.pem)])
+            let expected = projects.isEmpty ? "passes no service's check" : "check must require one of them"
+            #expect(explanation.encodedString.contains(expected))
+        }
+    }
+
     @Test("a trusted certificate is accepted in every form until it is revoked")
     func accepted() async throws {
         try await ServedMember.with { served async throws in

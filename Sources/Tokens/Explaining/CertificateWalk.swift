@@ -251,7 +251,8 @@ struct CertificateWalk {
             let projects: String =
                 record.projects.isEmpty ? "no projects" : "the projects " + record.projects.joined(separator: ", ")
             let rule: String =
-                record.projects.isEmpty ? "; no service accepts it" : "; a service's check must require one of them"
+                record.projects.isEmpty
+                ? "; it passes no service's check" : "; a service's check must require one of them"
             let limit: String = view.state.supports(.namedAccess) ? rule : ""
             add(.rights, .pass, "restricted: has no administrative access and can use \(projects)\(limit)")
         case .administrator:
