@@ -15,10 +15,10 @@ package struct TokenLineage: Sendable {
     /// When the oldest parent token was issued, or when the user signed in at a trusted issuer. Nil if the token states
     /// neither time.
     package private(set) var issuedAt: Int64?
-    /// The `Principal.digest` of the person as whom the token acts, if that is not its subject.
-    private(set) var person: String?
+    /// The `Principal.digest` of each person as whom the token acts, apart from its subject. All of them are in its trace.
+    private(set) var people: [String] = []
 
-    static let personClaim: String = "credence_person"
+    static let peopleClaim: String = "credence_people"
 
     /// The name of the trusted issuer that issued the oldest parent token.
     var issuer: String? { keyIDs.first.flatMap(IssuerKeyName.init)?.issuer }
@@ -30,24 +30,29 @@ package struct TokenLineage: Sendable {
     init(ofSignIn claims: JWTClaims) { issuedAt = claims.object["auth_time"]?.integerValue }
 
     /// The lineage of a token in the format of Forest and Lotus, which has no parents.
-    init(ofNodeToken claims: JSONObject) { person = claims[Self.personClaim]?.stringValue }
+    init(ofNodeToken claims: JSONObject) {
+        people = claims[Self.peopleClaim]?.arrayValue?.compactMap(\.stringValue) ?? []
+    }
 
     /// Malformed lineage claims are faults. If they were ignored, the token could outlive its revoked parents.
     init(_ claims: borrowing JWTClaims, faults: inout [TokenFault]) {
         tokenIDs = Self.ids(in: "parent_jti", claims, &faults)
         keyIDs = Self.ids(in: "parent_kid", claims, &faults)
         clients = Self.ids(in: "parent_client", claims, &faults)
-        person = claims.object[Self.personClaim]?.stringValue
+        people = Self.ids(in: Self.peopleClaim, claims, &faults, countMax: IssuanceTrace.stepsMax)
         guard let value = claims.object["parent_iat"] else { return }
         issuedAt = value.integerValue
         if issuedAt == nil { faults.append(.unreadableParentTime) }
     }
 
     /// Reads a claim that must be a short array of strings.
-    private static func ids(in name: String, _ claims: JWTClaims, _ faults: inout [TokenFault]) -> [String] {
+    private static func ids(
+        in name: String, _ claims: JWTClaims, _ faults: inout [TokenFault],
+        countMax: Int = MintRequest.Client.parentsMax
+    ) -> [String] {
         guard let value = claims.object[name] else { return [] }
         let ids = value.arrayValue?.compactMap(\.stringValue)
-        guard let ids, ids.count == value.arrayValue?.count, ids.count <= MintRequest.Client.parentsMax else {
+        guard let ids, ids.count == value.arrayValue?.count, ids.count <= countMax else {
             faults.append(.unreadableLine(name))
             return []
         }

@@ -177,6 +177,58 @@ struct PeopleTests {
         }
     }
 
+    @Test(
+        "tokens that one person issued for another act as both",
+        arguments: ["corp:pat", "pat@example.com"], ["corp:pat", "corp:ann"])
+    func issuedForAnother(subject: String, leaver: String) async throws {
+        try await StaffKit.with { kit in
+            let session = try await kit.signIn("ann")
+            let issued = try await kit.create(by: session, ["subject": .string(subject), "scopes": ["admin"]])
+            let child = try await kit.create(by: issued, ["scopes": ["admin"]])
+            let named = try await kit.create(by: issued, ["name": "reports", "scopes": ["admin"]])
+            let tokens = [try await kit.create(by: child), try await kit.create(by: named)]
+            try await kit.signIn("pat")
+            let result = try await kit.served.operate("POST", "/1.0/subjects/suspend", ["subject": .string(leaver)])
+            #expect(
+                try await kit.working(issued, child, tokens[0], named, tokens[1]) == [false, false, false, true, true])
+            let listed = try #require(result["still_works"]?.arrayValue).filter { $0["kind"] == "token" }
+            #expect(listed.map { $0["summary"] } == [#"Token "reports" of shop/alice, with the admin scope"#])
+            _ = try await kit.served.operate("POST", "/1.0/subjects/resume", ["subject": .string(leaver)])
+            #expect(try await kit.working(issued, child, tokens[0]) == [true, true, true])
+        }
+    }
+
+    @Test("a suspension covers an earlier token only if the address issued it directly")
+    func earlierTokenOfAddress() async throws {
+        try await StaffKit.with { kit in
+            let member = kit.served.member
+            var trace = IssuanceTrace()
+            var tokens: [String] = []
+            for creator in ["ops", "pat@example.com", "ops"] {
+                trace = trace.merging(member.view.tokens.trace(ofCaller: creator, at: WallClock.nowSeconds()))
+                let actor = Actor(id: creator, method: "token", address: nil, trace: trace)
+                tokens.append(try await member.mint(MintRequest(subject: "job", scopes: ["orders"]), by: actor).token)
+                var named = MintRequest(subject: "next", scopes: ["admin"])
+                named.name = "step \(tokens.count)"
+                _ = try await member.mint(named, by: actor)
+            }
+            try await kit.signIn("pat")
+            _ = try await kit.served.operate("POST", "/1.0/subjects/suspend", ["subject": "corp:pat"])
+            #expect(try await kit.working(tokens[0], tokens[1], tokens[2]) == [true, false, true])
+        }
+    }
+
+    @Test("a suspension lists another spelling of the address")
+    func otherSpelling() async throws {
+        try await StaffKit.with { kit in
+            try await kit.signIn("pat")
+            _ = try await kit.served.mint("PAT@example.com", ["admin"])
+            let result = try await kit.served.operate("POST", "/1.0/subjects/suspend", ["subject": "pat@example.com"])
+            let owners = try #require(result["still_works"]?.arrayValue).filter { $0["kind"] == "owner" }
+            #expect(owners.map { $0["id"] } == ["PAT@example.com"])
+        }
+    }
+
     @Test("the plan for a provider's token stops the session that it was exchanged for")
     func exchangedSession() async throws {
         try await StaffKit.with { kit in
@@ -222,15 +274,18 @@ struct PeopleTests {
             let member = kit.served.member
             var trace = IssuanceTrace()
             var tokens: [String] = []
-            for (creator, subject, scope) in [("corp:pat", "a", "admin"), ("a", "b", "admin"), ("b", "c", "orders")] {
+            for (creator, subject, scope) in [
+                ("corp:pat", "a", "admin"), ("a", "b@example.com", "admin"), ("b@example.com", "c", "orders"),
+            ] {
                 trace = trace.merging(member.view.tokens.trace(ofCaller: creator, at: WallClock.nowSeconds()))
                 var request = MintRequest(subject: subject, scopes: [scope])
                 if subject == "a" { request.name = name }
                 let actor = Actor(id: creator, method: "token", address: nil, trace: trace)
                 tokens.append(try await member.mint(request, by: actor).token)
             }
+            let later = try await kit.create(by: tokens[1])
             _ = try await kit.send("POST", "/1.0/subjects/suspend", ["subject": "corp:pat"])
-            #expect(try await kit.working(tokens[0], tokens[1], tokens[2]).allSatisfy { $0 == (name != nil) })
+            #expect(try await kit.working(tokens[0], tokens[1], tokens[2], later).allSatisfy { $0 == (name != nil) })
         }
     }
 

@@ -33,7 +33,7 @@ extension RPCMethod {
     ) { (request, params) async throws(RPCFailure) in
         var wanted = try NodeTokenRequest(rpc: params)
         let exchange = request.exchange
-        wanted.person = exchange.caller.presentedToken.flatMap { exchange.member.view.tokens.person(actingThrough: $0) }
+        wanted.people = exchange.caller.presentedToken.map(exchange.member.view.tokens.people(actingThrough:)) ?? []
         // The console makes tokens that are in the list.
         if exchange.caller.isConsole { throw .call(.failed("a console session cannot create node tokens; use `credence auth create-token`")) }
         let token: String

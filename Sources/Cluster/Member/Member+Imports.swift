@@ -68,7 +68,7 @@ extension Member {
         let nonce: String = Base64URL.encode(SecureRandom.bytes(12))
         let (token, record) = try await afterRevocation { (view, now) throws(MintError) in
             let token = try TokenMinter.mint(request, trace: actor.trace, nonce: nonce, in: view.tokens, now: now)
-            return (token, token.nodeTokenRecord(person: request.person))
+            return (token, token.nodeTokenRecord(people: request.people))
         }
         if let record { try await put(record, by: actor, timeout: timeout) } else { try await audit(token, by: actor) }
         issuanceLog.note(token, by: actor)

@@ -36,8 +36,8 @@ package struct MintRequest: Sendable, Equatable {
     package var trace = IssuanceTrace()
     /// The role through which the caller issues the token.
     package var roleID: String?
-    /// See `TokenLineage.person`.
-    package var person: String?
+    /// See `TokenLineage.people`.
+    package var people: [String] = []
 
     /// The header's `typ`. There are programs that take only the one, and some that take only the other.
     package enum TokenType: String, Sendable, CaseIterable {
@@ -71,8 +71,8 @@ package struct MintRequest: Sendable, Equatable {
         var parentHeldRoleIDs: [String]?
         /// `VerifiedToken.audiencesByClient` of the token that this one narrows.
         var parentAudiences = JSONObject()
-        /// The person as whom the token that this one narrows acts.
-        var parentPerson: String?
+        /// The people as whom the token that this one narrows acts.
+        var parentPeople: [String] = []
 
         /// Exchanges in one line.
         package static let parentsMax = 8
@@ -90,7 +90,7 @@ package struct MintRequest: Sendable, Equatable {
             parentKeyIDs = token.lineage.keyIDs + [token.foreign?.key.text ?? token.keyID]
             parentClients = token.lineage.clients
             parentTrace = token.trace
-            parentPerson = token.lineage.person
+            parentPeople = token.lineage.people
             parentAudiences = token.audiencesByClient
             parentRoleID = token.roles?.issuedThrough
             parentHeldRoleIDs = token.holdableRoleIDs
@@ -111,7 +111,7 @@ package struct MintRequest: Sendable, Equatable {
 
 extension MintRequest {
     /// The claims that only the minter writes.
-    package static let reservedClaims = ["iss", "sub", "aud", "exp", "nbf", "iat", "jti", "scope", "Allow", "cnf", "client_id", "act", "parent_jti", "parent_kid", "parent_client", "parent_iat", "status", Principal.traceClaim, AuthorityClient.claim, TokenRoles.issuedClaim, TokenRoles.heldClaim, VerifiedToken.parentAudiencesClaim, TokenLineage.personClaim, TokenIdentity.clientClaim]
+    package static let reservedClaims = ["iss", "sub", "aud", "exp", "nbf", "iat", "jti", "scope", "Allow", "cnf", "client_id", "act", "parent_jti", "parent_kid", "parent_client", "parent_iat", "status", Principal.traceClaim, AuthorityClient.claim, TokenRoles.issuedClaim, TokenRoles.heldClaim, VerifiedToken.parentAudiencesClaim, TokenLineage.peopleClaim, TokenIdentity.clientClaim]
 
     /// The rules that hold whoever made the request.
     func check(lifetimeSecondsMax: Int64) throws(JSONFieldError) {

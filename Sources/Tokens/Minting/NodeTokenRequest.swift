@@ -11,8 +11,8 @@ package struct NodeTokenRequest: Sendable, Equatable {
     package let permissions: [String]
     /// From now on; nil for as long as the cluster lets a token live.
     package let lifetimeSeconds: Int64?
-    /// See `TokenLineage.person`.
-    package var person: String?
+    /// See `TokenLineage.people`.
+    package var people: [String] = []
 
     package init(permissions: [String], lifetimeSeconds: Int64?) {
         self.permissions = permissions
@@ -60,7 +60,7 @@ extension TokenMinter {
         let expiresAt = now + (request.lifetimeSeconds ?? cluster.settings.tokenSecondsMax)
         var object: JSONObject = ["Allow": .strings(request.permissions), "exp": .integer(expiresAt)]
         if let nonce { object["nonce"] = .string(nonce) }
-        if let person: String = request.person { object[TokenLineage.personClaim] = .string(person) }
+        if !request.people.isEmpty { object[TokenLineage.peopleClaim] = .strings(request.people) }
         if !trace.isEmpty { object[Principal.traceClaim] = trace.json }
         let claims = JSON.object(object)
         let token: [UInt8]

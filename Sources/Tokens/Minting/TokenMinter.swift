@@ -110,8 +110,8 @@ package enum TokenMinter {
                 if !changed.isEmpty { claims[VerifiedToken.parentAudiencesClaim] = .object(JSONObject(uniqueMembers: changed)) }
             }
         }
-        let person: String? = request.person ?? request.client?.parentPerson
-        if let person { claims[TokenLineage.personClaim] = .string(person) }
+        let people: [String] = request.client?.parentPeople ?? request.people
+        if !people.isEmpty { claims[TokenLineage.peopleClaim] = .strings(people) }
         if isAccessToken, request.client == nil { claims["client_id"] = .string(request.subject) }
         // Merging takes quadratic time, so claims that cannot fit after base64 encoding are rejected first.
         guard request.claims.isEmpty || JSON.object(request.claims).encoded().count <= tokenBytesMax / 4 * 3 else { throw .tooLarge }
@@ -124,7 +124,7 @@ package enum TokenMinter {
         return TokenDraft(
             claims: claims, type: request.type.rawValue, key: key, id: id, subject: request.subject,
             scopes: request.scopes, issuedAt: issuedAt, expiresAt: expiresAt, certificateFingerprint: thumbprint.map(Hex.encode),
-            audiences: audiences, trace: trace, hasOrigin: request.client != nil || person != nil)
+            audiences: audiences, trace: trace, hasOrigin: request.client != nil || !people.isEmpty)
     }
 
     /// - Parameters:

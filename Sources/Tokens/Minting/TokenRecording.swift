@@ -29,12 +29,14 @@ extension TokenDraft {
 
 extension MintedToken {
     /// The record of a token in the format of Forest and Lotus. Nil unless it has the admin scope.
-    package func nodeTokenRecord(person: String? = nil) -> RecordToken? {
+    package func nodeTokenRecord(people: [String] = []) -> RecordToken? {
         guard scopes.contains(ScopeSet.administration) else { return nil }
         var record = RecordToken(
             id: id, name: MintRequest.administratorName, subject: subject, scopes: scopes, keyID: keyID,
             issuedAt: issuedAt, expiresAt: expiresAt)
-        record.originClaims = person.map { StoredTokenRules.originClaims(of: [TokenLineage.personClaim: .string($0)]) }
+        if !people.isEmpty {
+            record.originClaims = StoredTokenRules.originClaims(of: [TokenLineage.peopleClaim: .strings(people)])
+        }
         return record
     }
 

@@ -25,6 +25,15 @@ package struct PersonAddress: Sendable {
         return Set(stored + (isInUse ? [text] : [])).filter { Self.isVisible($0, to: roles) }.sorted()
     }
 
+    /// The subjects of stored tokens that equal the address in any letter case. It reads every stored token.
+    var storedSpellings: [String] {
+        let address: String = text.lowercased()
+        let subjects: [String] = state.namedTokens.values.lazy.map(\.subject).filter {
+            $0.utf8.count == address.utf8.count && $0.lowercased() == address
+        }
+        return Set(subjects).filter { Self.isVisible($0, to: roles) }.sorted()
+    }
+
     /// What to tell a user whose text has matched nothing. Nil unless it could be the address of a person who signs in.
     package var adviceIfUnknown: String? {
         let isPrefixedSubject: Bool = text.contains(":")

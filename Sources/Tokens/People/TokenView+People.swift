@@ -3,70 +3,84 @@ internal import JOSE
 internal import Raft
 package import TrustStore
 
-/// A JWT acts as the issuer's user who creates it if it has no name, or if its subject is their address. No list shows which
-/// of the unnamed ones are the user's own, so their suspension covers all of them.
+/// A JWT acts as the people who create it if it has no name, or if its subject is their address. No list shows which of the
+/// unnamed ones are a person's own, so their suspension covers all of them.
 extension TokenView {
-    /// The value of `MintRequest.person` for a token that this caller creates.
-    package func person(behind request: MintRequest, createdWith caller: VerifiedToken) -> String? {
-        guard let digest: String = person(actingThrough: caller) else { return nil }
-        let hasOwnAddress: Bool = state.people(withAddress: request.subject).contains {
-            Principal.digest(of: $0.subject) == digest
+    /// The value of `MintRequest.people` for a token that this caller creates.
+    package func people(behind request: MintRequest, createdWith caller: VerifiedToken) -> [String] {
+        let digests: [String] = people(actingThrough: caller)
+        guard request.name != nil else { return digests }
+        return state.people(withAddress: request.subject).map { Principal.digest(of: $0.subject) }
+            .filter(digests.contains)
+    }
+
+    /// The people as whom an unnamed token acts if this token creates it. There are several if one person issued a token
+    /// with the subject or the address of another.
+    package func people(actingThrough token: VerifiedToken) -> [String] {
+        guard state.supports(.people) else { return [] }
+        if token.issuerRevocationName != nil { return [Principal.digest(of: token.subject)] }
+        var names: [String] = [token.subject]
+        // An unnamed admin token from before `Feature.people` has no claim, but its record names its creator.
+        if let record: NamedTokenRecord = state.namedTokens[token.tokenID], Self.isUnnamed(record) {
+            names.append(record.createdBy)
         }
-        return request.name == nil || hasOwnAddress ? digest : nil
+        // The owner of an address may sign in for the first time later.
+        let digests: [String] = names.filter { state.issuer(ofPrefixedSubject: $0) != nil || $0.contains("@") }
+            .map { Principal.digest(of: $0) }
+        return Set(token.lineage.people + digests).sorted()
     }
 
-    /// The person as whom an unnamed token acts if this token creates it.
-    package func person(actingThrough token: VerifiedToken) -> String? {
-        guard state.supports(.people) else { return nil }
-        if token.issuerRevocationName != nil { return Principal.digest(of: token.subject) }
-        if let digest: String = token.lineage.person { return digest }
-        if isEarlierTokenOfUser(token) { return origin(of: token) }
-        // Someone else may have issued a token with the user's subject.
-        return state.issuer(ofPrefixedSubject: token.subject) == nil ? nil : Principal.digest(of: token.subject)
-    }
-
-    /// An unnamed admin token from before `Feature.people` has no claim, but its record names its creator.
-    private func isEarlierTokenOfUser(_ token: VerifiedToken) -> Bool {
-        guard token.trace.steps.count == 1, let record: NamedTokenRecord = state.namedTokens[token.tokenID] else {
-            return false
-        }
-        return Self.isUnnamed(record) && state.issuer(ofPrefixedSubject: record.createdBy) != nil
-    }
-
-    /// The change that suspends a subject. For an issuer's user, it also covers the tokens that act as them.
+    /// The change that suspends a subject. For a person, it also covers the tokens that act as them.
     package func suspending(_ subject: String, reason: String?) -> SuspendSubject {
-        let isUser: Bool = state.issuer(ofPrefixedSubject: subject) != nil || state.person(subject) != nil
-        guard isUser, state.supports(.people) else { return SuspendSubject(subject, reason: reason) }
+        guard isPerson(subject) else { return SuspendSubject(subject, reason: reason) }
         let person: String = Principal.digest(of: subject)
         return SuspendSubject(subject, reason: reason, person: person, aliases: aliases(of: person))
     }
 
-    /// The suspension of the token's subject, or of the person as whom it acts.
+    /// The suspension of the token's subject, or of a person as whom it acts.
     func suspension(of token: VerifiedToken) -> SuspensionRecord? {
         if let record: SuspensionRecord = state.suspensions[token.subjectRevocationName] { return record }
-        guard let record: SuspensionRecord = origin(of: token).flatMap(state.suspension(ofPerson:)) else { return nil }
-        return actsAsOrigin(token, aliases: record.aliases) ? record : nil
+        for person in possiblePeople(of: token) {
+            guard let record: SuspensionRecord = state.suspension(ofPerson: person) else { continue }
+            if acts(token, asPossiblePerson: person, aliases: record.aliases) { return record }
+        }
+        return nil
     }
 
     /// Whether a suspension of this subject covers the token.
     package func token(_ token: VerifiedToken, actsAs subject: String) -> Bool {
         if token.subject.hasSameBytes(as: subject) { return true }
-        let isUser: Bool = state.supports(.people) && state.issuer(ofPrefixedSubject: subject) != nil
-        guard isUser, let person: String = origin(of: token), person == Principal.digest(of: subject) else {
-            return false
-        }
-        return actsAsOrigin(token, aliases: state.suspension(of: subject)?.aliases ?? aliases(of: person))
+        let person: String = Principal.digest(of: subject)
+        guard isPerson(subject), possiblePeople(of: token).contains(person) else { return false }
+        let aliases: [String] = state.suspension(of: subject)?.aliases ?? aliases(of: person)
+        return acts(token, asPossiblePerson: person, aliases: aliases)
     }
 
-    /// The principal as whom the token may act. A token from before `Feature.people` has no claim for it, but has a trace.
-    private func origin(of token: VerifiedToken) -> String? {
-        token.isAPIKey ? nil : token.lineage.person ?? token.trace.steps.first?.principal
+    /// Whether the subject is an issuer's user, or the verified address of one.
+    private func isPerson(_ subject: String) -> Bool {
+        guard state.supports(.people) else { return false }
+        return state.issuer(ofPrefixedSubject: subject) != nil || state.person(subject) != nil
+            || !state.people(withAddress: subject).isEmpty
     }
 
-    private func actsAsOrigin(_ token: VerifiedToken, aliases: [String]) -> Bool {
-        guard token.lineage.person == nil else { return true }
-        let isUnnamed: Bool = state.namedTokens[token.tokenID].map(Self.isUnnamed) ?? true
-        return isUnnamed && token.trace.steps.dropFirst().allSatisfy { aliases.contains($0.principal) }
+    /// The principals as whom the token may act. A token from before `Feature.people` has no claim for them, but has a trace.
+    private func possiblePeople(of token: VerifiedToken) -> [String] {
+        guard !token.isAPIKey else { return [] }
+        return token.lineage.people + [token.trace.steps.first?.principal, Self.creator(of: token)].compactMap(\.self)
+    }
+
+    private func acts(_ token: VerifiedToken, asPossiblePerson person: String, aliases: [String]) -> Bool {
+        if token.lineage.people.contains(person) { return true }
+        guard state.namedTokens[token.tokenID].map(Self.isUnnamed) ?? true else { return false }
+        return Self.creator(of: token) == person
+            || token.trace.steps.dropFirst().allSatisfy { aliases.contains($0.principal) }
+    }
+
+    /// The principal that requested the token. Nil if a client obtained it. A principal that recurs keeps its position in a
+    /// trace, so the last step need not be the latest.
+    private static func creator(of token: VerifiedToken) -> String? {
+        guard token.client == nil, token.lineage.tokenIDs.isEmpty else { return nil }
+        return token.trace.steps.reversed().max { $0.index < $1.index }?.principal
     }
 
     /// See `SuspensionRecord.aliases`. A trace has only subjects, so a subject is left out if the person also gave it to a

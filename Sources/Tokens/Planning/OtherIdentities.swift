@@ -27,7 +27,10 @@ struct OtherIdentities {
         let otherIssuers: [String] = state.issuers.keys.filter { $0 != ownIssuer }.sorted()
         let resolver = Resolver(in: view, at: now, roles: revocation.roles)
         let address: String = state.person(holder.id)?.email ?? holder.id
-        let sameAddress: [String] = [address] + PersonAddress(address, in: state).people.map(\.subject)
+        var sameAddress: [String] = [address] + PersonAddress(address, in: state).people.map(\.subject)
+        if address != holder.id {
+            sameAddress += PersonAddress(address, in: state, roles: revocation.roles).storedSpellings
+        }
         for subject in Self.subjects(like: holder.id, of: ownIssuer, at: otherIssuers) + sameAddress
         where subject != holder.id && resolver.hasAccess(owner: subject) {
             entries.append(

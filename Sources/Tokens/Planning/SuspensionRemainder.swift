@@ -8,13 +8,19 @@ package struct SuspensionRemainder: Sendable {
     package let stillWorks: [PlanEntry]
     package let warnings: [String]
 
-    /// - Parameter roles: The caller's roles, or nil for an administrator.
-    package init(of subject: String, roles: [RoleRecord]?, in view: TokenView, at now: Int64) {
-        let revocation = AccessRevocation(of: .holder(subject), extent: .own, roles: roles)
-        let plan = RevocationPlan(of: revocation, in: view, at: now, isApplied: true)
-        let planned: [PlanEntry] = plan.stillWorks.compactMap { entry in
+    /// - Parameters:
+    ///   - addresses: The spellings of a person's address that were suspended with the subject.
+    ///   - roles: The caller's roles, or nil for an administrator.
+    package init(of subject: String, addresses: [String] = [], roles: [RoleRecord]?, in view: TokenView, at now: Int64)
+    {
+        let subjects: [String] = [subject] + addresses
+        let plans: [RevocationPlan] = subjects.map {
+            let revocation = AccessRevocation(of: .holder($0), extent: .own, roles: roles)
+            return RevocationPlan(of: revocation, in: view, at: now, isApplied: true)
+        }
+        let planned: [PlanEntry] = plans.flatMap(\.stillWorks).distinct.compactMap { entry in
             switch AccessItem.Kind(rawValue: entry.kind) {
-            case .token: return Self.unlessCovered(token: entry, by: subject, in: view, at: now)
+            case .token: return Self.unlessCovered(token: entry, by: subjects, in: view, at: now)
             case .oauthClient where view.state.oauthClient(withSubject: subject)?.id == entry.id: return nil
             // Others depend on it, so its removal is no advice for an ordinary departure.
             case let kind? where kind.isShared: return PlanEntry(kind: entry.kind, id: entry.id, summary: entry.summary)
@@ -25,7 +31,7 @@ package struct SuspensionRemainder: Sendable {
             }
         }
         stillWorks = (roles == nil ? Self.untracedTokens(of: subject, in: view, at: now) : []) + planned
-        warnings = plan.identityWarnings
+        warnings = plans[0].identityWarnings
     }
 
     private static func untracedTokens(of subject: String, in view: TokenView, at now: Int64) -> [PlanEntry] {
@@ -51,15 +57,14 @@ package struct SuspensionRemainder: Sendable {
     }
 
     /// Nil if a suspension rejects the token. An admin token is marked as such.
-    private static func unlessCovered(token entry: PlanEntry, by subject: String, in view: TokenView, at now: Int64)
+    private static func unlessCovered(token entry: PlanEntry, by subjects: [String], in view: TokenView, at now: Int64)
         -> PlanEntry?
     {
         guard let record: NamedTokenRecord = view.state.namedTokens[entry.id],
             let token: VerifiedToken = StoredTokenRules.token(of: record, in: view, at: now)
         else { return entry }
         // A suspension compares bytes, so it misses another Unicode normalization of the subject.
-        let isOfAddress: Bool = view.state.person(subject) != nil && view.state.suspension(of: record.subject) != nil
-        guard !view.token(token, actsAs: subject), !isOfAddress else { return nil }
+        guard !subjects.contains(where: { view.token(token, actsAs: $0) }) else { return nil }
         guard record.scopes.contains(ScopeSet.administration) else { return entry }
         return PlanEntry(
             kind: entry.kind, id: entry.id, summary: entry.summary + ", with the admin scope", remedy: entry.remedy)

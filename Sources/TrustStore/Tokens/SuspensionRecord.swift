@@ -19,7 +19,8 @@ package struct SuspensionRecord: Sendable, Equatable, TableRow {
     /// Who suspended the subject, oldest first. There is at most one hold for each role, and one for all
     /// administrators. A stored record has at least one hold.
     package var holds: [Hold] = []
-    /// For an issuer's user, the digest of the subject. The tokens that act as that person carry it, and are rejected too.
+    /// For an issuer's user or their address, the digest of the subject. The tokens that act as that person carry it, and are
+    /// rejected too.
     package var person: String?
     /// The digests of the subjects of the person's unnamed admin tokens. They identify what those tokens created before
     /// `Feature.people`.

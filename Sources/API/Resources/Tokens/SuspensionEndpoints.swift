@@ -94,7 +94,7 @@ enum SuspensionEndpoints {
         }
         result.email = view.state.person(subject)?.email
         result.effect = await exchange.effect(wait: body.wait, default: .everywhere)
-        if isSuspended { await addRemainder(to: &result, exchange) }
+        if isSuspended { await addRemainder(to: &result, addresses: Array(subjects.dropFirst()), exchange) }
         return .sync(result.json)
     }
 
@@ -122,11 +122,14 @@ enum SuspensionEndpoints {
     }
 
     /// The suspension is committed, so a busy member must not turn the response into an error.
-    private static func addRemainder(to result: inout Body<SuspensionResultFields>, _ exchange: Exchange) async {
+    private static func addRemainder(
+        to result: inout Body<SuspensionResultFields>, addresses: [String], _ exchange: Exchange
+    ) async {
         let subject: String = result.subject
         let roles: [RoleRecord]? = RevokeEndpoint.roles(of: exchange)
         let remainder: SuspensionRemainder? = try? await exchange.offLoop { [member = exchange.member] in
-            SuspensionRemainder(of: subject, roles: roles, in: member.view.tokens, at: member.time.roughSeconds)
+            SuspensionRemainder(
+                of: subject, addresses: addresses, roles: roles, in: member.view.tokens, at: member.time.roughSeconds)
         }
         guard let remainder else {
             return result.warnings.append("The member was too busy to check what still works. Repeat the request.")

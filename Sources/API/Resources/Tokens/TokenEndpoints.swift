@@ -158,7 +158,7 @@ private struct TokenIssuance {
         await RoleAccess(exchange: exchange).learnRoles(namedIn: request.scopes)
         let requestID = try exchange.requestID
         var mint: MintRequest = request
-        mint.person = exchange.caller.presentedToken.flatMap { exchange.member.view.tokens.person(behind: request, createdWith: $0) }
+        mint.people = exchange.caller.presentedToken.map { exchange.member.view.tokens.people(behind: request, createdWith: $0) } ?? []
         let token: MintedToken = try await exchange.member.mint(mint, by: exchange.actor, requestID: requestID)
         // The log remembers that this key was used, and not the token's text. Another token must not
         // leave here: it would be in nobody's list.
