@@ -183,9 +183,10 @@ struct PeopleTests {
     func issuedForAnother(subject: String, leaver: String) async throws {
         try await StaffKit.with { kit in
             let session = try await kit.signIn("ann")
-            let issued = try await kit.create(by: session, ["subject": .string(subject), "scopes": ["admin"]])
-            let child = try await kit.create(by: issued, ["scopes": ["admin"]])
-            let named = try await kit.create(by: issued, ["name": "reports", "scopes": ["admin"]])
+            let issued = try await kit.create(
+                by: session, ["subject": .string(subject), "scopes": ["admin"], "audience": .null])
+            let child = try await kit.create(by: issued, ["scopes": ["admin"], "audience": .null])
+            let named = try await kit.create(by: issued, ["name": "reports", "scopes": ["admin"], "audience": .null])
             let tokens = [try await kit.create(by: child), try await kit.create(by: named)]
             try await kit.signIn("pat")
             let result = try await kit.served.operate("POST", "/1.0/subjects/suspend", ["subject": .string(leaver)])
@@ -195,26 +196,6 @@ struct PeopleTests {
             #expect(listed.map { $0["summary"] } == [#"Token "reports" of shop/alice, with the admin scope"#])
             _ = try await kit.served.operate("POST", "/1.0/subjects/resume", ["subject": .string(leaver)])
             #expect(try await kit.working(issued, child, tokens[0]) == [true, true, true])
-        }
-    }
-
-    @Test("a suspension covers an earlier token only if the address issued it directly")
-    func earlierTokenOfAddress() async throws {
-        try await StaffKit.with { kit in
-            let member = kit.served.member
-            var trace = IssuanceTrace()
-            var tokens: [String] = []
-            for creator in ["ops", "pat@example.com", "ops"] {
-                trace = trace.merging(member.view.tokens.trace(ofCaller: creator, at: WallClock.nowSeconds()))
-                let actor = Actor(id: creator, method: "token", address: nil, trace: trace)
-                tokens.append(try await member.mint(MintRequest(subject: "job", scopes: ["orders"]), by: actor).token)
-                var named = MintRequest(subject: "next", scopes: ["admin"])
-                named.name = "step \(tokens.count)"
-                _ = try await member.mint(named, by: actor)
-            }
-            try await kit.signIn("pat")
-            _ = try await kit.served.operate("POST", "/1.0/subjects/suspend", ["subject": "corp:pat"])
-            #expect(try await kit.working(tokens[0], tokens[1], tokens[2]) == [true, false, true])
         }
     }
 

@@ -36,6 +36,28 @@ struct SuspensionRemainderTests {
         #expect(listed("corp:sam", in: history) == (scope == "admin" ? ["descendant_tokens"] : []))
     }
 
+    @Test(
+        "they are listed if an earlier token with the person's address could issue them", arguments: ["admin", "read"])
+    func address(scope: String) throws {
+        let address = "sam@example.com"
+        let key = try TestKeys.make(.es256)
+        var history = TrustHistory(now: World.now, signing: key, featureLevel: 8)
+        history.apply(NewIssuer(name: "corp", issuer: "https://corp.example", audiences: ["a"]))
+        history.apply(
+            RecordToken(
+                id: "earlier", name: "laptop", subject: address, scopes: [scope], keyID: key.keyID,
+                issuedAt: history.now,
+                expiresAt: history.now + 3_600))
+        history.apply(RaiseFeatureLevel(TrustState.featureLevel))
+        history.apply(
+            NoteSignIn(
+                PersonRecord(subject: "corp:sam", name: nil, email: address, scopes: [], signedInAt: history.now)))
+        for subject in ["corp:sam", address] { history.apply(history.view.suspending(subject, reason: nil)) }
+        let remainder = SuspensionRemainder(
+            of: "corp:sam", addresses: [address], roles: nil, in: history.view, at: history.now)
+        #expect(remainder.stillWorks.map(\.id) == (scope == "admin" ? [address] : []))
+    }
+
     @Test("they are listed until the longest lifetime has passed")
     func expiry() throws {
         var history = try upgraded()

@@ -24,9 +24,7 @@ extension TokenView {
         if let record: NamedTokenRecord = state.namedTokens[token.tokenID], Self.isUnnamed(record) {
             names.append(record.createdBy)
         }
-        // The owner of an address may sign in for the first time later.
-        let digests: [String] = names.filter { state.issuer(ofPrefixedSubject: $0) != nil || $0.contains("@") }
-            .map { Principal.digest(of: $0) }
+        let digests: [String] = names.filter(state.mayBePerson).map { Principal.digest(of: $0) }
         return Set(token.lineage.people + digests).sorted()
     }
 
@@ -66,21 +64,13 @@ extension TokenView {
     /// The principals as whom the token may act. A token from before `Feature.people` has no claim for them, but has a trace.
     private func possiblePeople(of token: VerifiedToken) -> [String] {
         guard !token.isAPIKey else { return [] }
-        return token.lineage.people + [token.trace.steps.first?.principal, Self.creator(of: token)].compactMap(\.self)
+        return token.lineage.people + token.trace.steps.prefix(1).map(\.principal)
     }
 
     private func acts(_ token: VerifiedToken, asPossiblePerson person: String, aliases: [String]) -> Bool {
         if token.lineage.people.contains(person) { return true }
-        guard state.namedTokens[token.tokenID].map(Self.isUnnamed) ?? true else { return false }
-        return Self.creator(of: token) == person
-            || token.trace.steps.dropFirst().allSatisfy { aliases.contains($0.principal) }
-    }
-
-    /// The principal that requested the token. Nil if a client obtained it. A principal that recurs keeps its position in a
-    /// trace, so the last step need not be the latest.
-    private static func creator(of token: VerifiedToken) -> String? {
-        guard token.client == nil, token.lineage.tokenIDs.isEmpty else { return nil }
-        return token.trace.steps.reversed().max { $0.index < $1.index }?.principal
+        let isUnnamed: Bool = state.namedTokens[token.tokenID].map(Self.isUnnamed) ?? true
+        return isUnnamed && token.trace.steps.dropFirst().allSatisfy { aliases.contains($0.principal) }
     }
 
     /// See `SuspensionRecord.aliases`. A trace has only subjects, so a subject is left out if the person also gave it to a
@@ -88,10 +78,7 @@ extension TokenView {
     private func aliases(of person: String) -> [String] {
         func isOfPerson(_ record: NamedTokenRecord) -> Bool { record.trace.steps.first?.principal == person }
         func isOfService(_ record: NamedTokenRecord) -> Bool {
-            let createsTokens: Bool = record.scopes.contains {
-                $0 == ScopeSet.administration || RoleScope.name(in: $0) != nil
-            }
-            return createsTokens && isOfPerson(record) && !Self.isUnnamed(record)
+            record.mayIssueTokens && isOfPerson(record) && !Self.isUnnamed(record)
         }
         let records: [NamedTokenRecord] = state.administratorTokens.filter { isOfPerson($0) && Self.isUnnamed($0) }
         var aliases: Set<String> = []
@@ -116,11 +103,10 @@ extension TokenView {
         return Set(subjects).filter { !suspension.aliases.contains(Principal.digest(of: $0)) }.sorted()
     }
 
-    /// The last second in which a suspended administrator can have issued a token that acts as them, but is no longer stored.
-    /// The suspension cannot recognize what such a token created. Nil if all of that has ended.
-    func unattributedTokensIssuedUntil(by suspension: SuspensionRecord, of subject: String, at now: Int64) -> Int64? {
-        let mayAdminister: Bool = state.person(subject)?.scopes.contains(ScopeSet.administration) ?? true
-        guard mayAdminister, let person: String = suspension.person, let until: Int64 = state.unattributedUntil,
+    /// The last second in which the subject can have issued tokens that act as a person, but that its suspension cannot
+    /// recognize. Nil if all of those have ended.
+    func unattributedTokensIssuedUntil(by subject: String, at now: Int64) -> Int64? {
+        guard let person: String = state.suspension(of: subject)?.person, let until: Int64 = state.unattributedUntil,
             mayHaveValidTokens(issuedUntil: until, at: now)
         else { return nil }
         // A revocation that covers the earliest possible descendant of the person covers all of them.

@@ -18,10 +18,16 @@ package struct SuspensionRemainder: Sendable {
             let revocation = AccessRevocation(of: .holder($0), extent: .own, roles: roles)
             return RevocationPlan(of: revocation, in: view, at: now, isApplied: true)
         }
-        let planned: [PlanEntry] = plans.flatMap(\.stillWorks).distinct.compactMap { entry in
+        var seen: Set<[String]> = []
+        let entries: [PlanEntry] = plans.flatMap(\.stillWorks).filter {
+            seen.insert([$0.kind, $0.id, $0.summary]).inserted
+        }
+        let planned: [PlanEntry] = entries.compactMap { entry in
             switch AccessItem.Kind(rawValue: entry.kind) {
             case .token: return Self.unlessCovered(token: entry, by: subjects, in: view, at: now)
-            case .oauthClient where view.state.oauthClient(withSubject: subject)?.id == entry.id: return nil
+            case .oauthClient
+            where subjects.contains(where: { view.state.oauthClient(withSubject: $0)?.id == entry.id }):
+                return nil
             // Others depend on it, so its removal is no advice for an ordinary departure.
             case let kind? where kind.isShared: return PlanEntry(kind: entry.kind, id: entry.id, summary: entry.summary)
             default:
@@ -30,13 +36,19 @@ package struct SuspensionRemainder: Sendable {
                 return isSuspendedOwner ? nil : entry
             }
         }
-        stillWorks = (roles == nil ? Self.untracedTokens(of: subject, in: view, at: now) : []) + planned
+        let untraced: [PlanEntry] =
+            roles == nil ? subjects.flatMap { Self.untracedTokens(of: $0, in: view, at: now) } : []
+        // Tokens come last, as in a single plan.
+        let token: String = AccessItem.Kind.token.rawValue
+        stillWorks = untraced + planned.filter { $0.kind != token } + planned.filter { $0.kind == token }
         warnings = plans[0].identityWarnings
     }
 
     private static func untracedTokens(of subject: String, in view: TokenView, at now: Int64) -> [PlanEntry] {
         guard let suspension: SuspensionRecord = view.state.suspension(of: subject) else { return [] }
-        let isKnown: Bool = view.state.person(subject) != nil
+        let person: PersonRecord? = view.state.person(subject)
+        let isAddress: Bool = person == nil && !view.state.people(withAddress: subject).isEmpty
+        let isKnown: Bool = person != nil || isAddress
         let options: [String] = (isKnown ? [] : ["--unseen"]) + ["--with-descendants"]
         func entry(id: String, _ tokens: String) -> PlanEntry {
             PlanEntry(
@@ -47,9 +59,18 @@ package struct SuspensionRemainder: Sendable {
         let ofAliases: [PlanEntry] = view.omittedAliases(of: suspension).map {
             entry(id: $0, "Any unnamed tokens that this person issued as \($0) before feature level 9")
         }
-        guard let until: Int64 = view.unattributedTokensIssuedUntil(by: suspension, of: subject, at: now) else {
-            return ofAliases
+        guard let until: Int64 = view.unattributedTokensIssuedUntil(by: subject, at: now) else { return ofAliases }
+        // A session has origin claims, and the suspension recognizes what it issued.
+        let hadIssuingToken: Bool = view.state.tokens(ofSubject: subject).contains {
+            $0.mayIssueTokens && $0.createdAt <= until && $0.originClaims == nil
         }
+        if hadIssuingToken {
+            let issued: String =
+                "Any unnamed tokens that were issued as \(subject) before the upgrade on \(RFC3339.text(until))"
+            return ofAliases + [entry(id: subject, issued)]
+        }
+        let mayAdminister: Bool = person?.scopes.contains(ScopeSet.administration) ?? !isAddress
+        guard mayAdminister else { return ofAliases }
         let earlier: String =
             "If this person was an administrator before the upgrade on \(RFC3339.text(until)), and then gave one of their "
             + "unnamed tokens the admin scope or a role: any unnamed tokens that were issued with it"

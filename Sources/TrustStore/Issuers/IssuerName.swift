@@ -1,3 +1,5 @@
+import HashTreeCollections
+
 /// The syntax of the names of issuers and of their rules.
 package enum IssuerName {
     package static let lengthMax = 64
@@ -25,5 +27,13 @@ package enum IssuerName {
     package static func prefix(ofSubject subject: String) -> String? {
         let name = subject.utf8.prefix { $0 != UInt8(ascii: ":") }
         return name.count < subject.utf8.count ? String(decoding: name, as: UTF8.self) : nil
+    }
+}
+
+extension TrustState {
+    /// The trusted issuer of a subject of the form `ISSUER:NAME`.
+    package func issuer(ofPrefixedSubject subject: String) -> IssuerRecord? {
+        guard let name: String = IssuerName.prefix(ofSubject: subject) else { return nil }
+        return issuers[name]
     }
 }
