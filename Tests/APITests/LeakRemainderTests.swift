@@ -102,7 +102,8 @@ struct LeakRemainderTests {
                 "secrets": .strings(LeakedText("\(key.suffix(49))123456789").all), "dry_run": true,
             ]
             let missed = try await served.send("POST", "/1.0/revoke", beyondLimit)
-            #expect((missed.metadata["matches"]?.arrayValue ?? []).isEmpty, "\(missed)")
+            let matches: [JSON] = missed.metadata["matches"]?.arrayValue ?? []
+            #expect(matches.isEmpty, "\(missed)")
         }
     }
 
