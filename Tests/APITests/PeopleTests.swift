@@ -199,14 +199,64 @@ struct PeopleTests {
         }
     }
 
-    @Test("a suspension lists another spelling of the address")
-    func otherSpelling() async throws {
+    @Test("a suspension covers the stored and the given spellings of the address, and resuming covers them all")
+    func otherSpellings() async throws {
         try await StaffKit.with { kit in
             try await kit.signIn("pat")
-            _ = try await kit.served.mint("PAT@example.com", ["admin"])
-            let result = try await kit.served.operate("POST", "/1.0/subjects/suspend", ["subject": "pat@example.com"])
-            let owners = try #require(result["still_works"]?.arrayValue).filter { $0["kind"] == "owner" }
-            #expect(owners.map { $0["id"] } == ["PAT@example.com"])
+            let stored = try await kit.served.mint("PAT@example.com", ["admin"])
+            let child = try await kit.create(by: stored)
+            let unstored = try await kit.served.mint("Pat@example.com", ["orders"])
+            _ = try await kit.served.operate("POST", "/1.0/subjects/suspend", ["subject": "Pat@example.com"])
+            #expect(try await kit.working(stored, child, unstored) == [false, false, false])
+            _ = try await kit.served.operate("POST", "/1.0/subjects/resume", ["subject": "corp:pat"])
+            #expect(try await kit.working(stored, child, unstored) == [true, true, true])
+        }
+    }
+
+    @Test("a shared address is suspended with the last of its people")
+    func sharedAddress() async throws {
+        try await StaffKit.with { kit in
+            try await kit.signIn("pat")
+            try await kit.signIn("pat2", ["email": "pat@example.com"])
+            let child = try await kit.create(by: kit.served.mint("pat@example.com", ["admin"]))
+            let result = try await kit.served.operate("POST", "/1.0/subjects/suspend", ["subject": "corp:pat"])
+            let entries: [JSON] = result["still_works"]?.arrayValue ?? []
+            #expect(entries.contains { $0["command"] == "credence subject suspend corp:pat2" })
+            #expect(try await kit.working(child) == [true])
+            _ = try await kit.served.operate("POST", "/1.0/subjects/suspend", ["subject": "corp:pat2"])
+            #expect(try await kit.working(child) == [false])
+        }
+    }
+
+    @Test("an address without a sign-in covers what acts as it, and says that sign-ins remain")
+    func addressWithoutSignIn() async throws {
+        try await StaffKit.with { kit in
+            let child = try await kit.create(by: kit.served.mint("pat@example.com", ["admin"]))
+            _ = try await kit.create(
+                by: kit.signIn("ann"), ["name": "key", "subject": "customer@example.com", "api_key": true])
+            for (subject, warningCount) in [("pat@example.com", 1), ("customer@example.com", 0)] {
+                let result = try await kit.served.operate(
+                    "POST", "/1.0/subjects/suspend", ["subject": .string(subject)])
+                #expect(result["warnings"]?.arrayValue?.count == warningCount)
+            }
+            #expect(try await kit.working(child) == [false])
+        }
+    }
+
+    @Test("a new cluster gives no advice about earlier tokens, and a revocation does not list what it revoked")
+    func noFalseRemainder() async throws {
+        try await StaffKit.with { kit in
+            let session = try await kit.signIn("pat")
+            var body: JSONObject = ["subject": "pat@example.com", "scopes": ["admin"], "audience": .null]
+            _ = try await kit.create(by: session, body)
+            body["name"] = "laptop"
+            _ = try await kit.create(by: session, body)
+            let results = [
+                try await kit.served.operate("POST", "/1.0/subjects/suspend", ["subject": "pat@example.com"]),
+                try await kit.served.operate(
+                    "POST", "/1.0/revoke", ["text": "pat@example.com", "kind": "owner", "with_descendants": true]),
+            ]
+            for result in results { #expect(result["still_works"] == [], "\(result)") }
         }
     }
 
@@ -277,8 +327,7 @@ struct PeopleTests {
             let member = kit.served.member
             let trace = member.view.tokens.trace(ofCaller: "corp:pat", at: WallClock.nowSeconds())
             let actor = Actor(id: "corp:pat", method: "token", address: nil, trace: trace)
-            // The token of the session has an alias too.
-            var requests = (0..<(exceedsLimit ? SuspensionRecord.aliasesMax : 2)).map {
+            var requests = (0..<(exceedsLimit ? SuspensionRecord.aliasesMax + 1 : 2)).map {
                 MintRequest(subject: "a\($0)", scopes: ["admin"])
             }
             if !exceedsLimit {

@@ -55,7 +55,25 @@ struct SuspensionRemainderTests {
         for subject in ["corp:sam", address] { history.apply(history.view.suspending(subject, reason: nil)) }
         let remainder = SuspensionRemainder(
             of: "corp:sam", addresses: [address], roles: nil, in: history.view, at: history.now)
-        #expect(remainder.stillWorks.map(\.id) == (scope == "admin" ? [address] : []))
+        let commands = remainder.stillWorks.compactMap { $0.remedy?.command }
+        let expected = scope == "admin" ? ["credence revoke --kind owner --with-descendants \(address)"] : []
+        #expect(commands == expected)
+    }
+
+    @Test("they are listed for every person if a role could issue tokens", arguments: [RolePermission.tokens, .revoke])
+    func role(permission: RolePermission) throws {
+        var history = TrustHistory(now: World.now, signing: try TestKeys.make(.es256), featureLevel: 8)
+        history.apply(NewIssuer(name: "corp", issuer: "https://corp.example", audiences: ["a"]))
+        let limits = RoleLimits(allow: [permission], subjects: ["a/*"], scopes: ["s"], audiences: ["x"])
+        history.apply(PutRole(name: "shop", newID: "r1", limits: limits))
+        history.apply(RaiseFeatureLevel(TrustState.featureLevel))
+        history.apply(
+            NoteSignIn(PersonRecord(subject: "corp:sam", name: "Sam", email: nil, scopes: [], signedInAt: history.now)))
+        for subject in ["corp:sam", "customer@example.com"] {
+            history.apply(history.view.suspending(subject, reason: nil))
+        }
+        #expect(listed("corp:sam", in: history) == (permission == .tokens ? ["descendant_tokens"] : []))
+        #expect(listed("customer@example.com", in: history) == [])
     }
 
     @Test("they are listed until the longest lifetime has passed")

@@ -103,8 +103,9 @@ enum AccessEndpoints {
         let view = exchange.view.tokens
         let now = exchange.member.time.roughSeconds
         let address = PersonAddress(holder, in: view.state)
-        let owners: [String] = try address.onlyPerson().map { [$0.subject] + address.spellings } ?? [holder]
+        let person: PersonRecord? = try address.onlyPerson()
         return try await exchange.lookUp {
+            let owners: [String] = person.map { [$0.subject] + address.spellings } ?? [holder]
             var items = owners.flatMap { Self.items(of: $0, since: since, in: view, at: now) }
             var seenIDs: Set<String> = []
             items.removeAll { $0.isDeleted || !seenIDs.insert($0.id).inserted }

@@ -140,7 +140,10 @@ enum RevokeEndpoint {
         var stillWorks: [PlanEntry] = runs.flatMap(\.after.stillWorks).distinct
         // One match can revoke what the plan of another one leaves alone.
         if runs.count > 1, isEnforced || request.dryRun {
-            let stopped = Set<[String]>(stops.map { [$0.kind, $0.id] })
+            let holders: [[String]] = runs.map(\.revocation.holder).filter { $0.kind == .owner }.map {
+                [$0.kind.rawValue, $0.id]
+            }
+            let stopped = Set<[String]>(stops.map { [$0.kind, $0.id] } + holders)
             stillWorks.removeAll { stopped.contains([$0.kind, $0.id]) }
         }
         response.remainder = PlanReport.remainder(stillWorks)

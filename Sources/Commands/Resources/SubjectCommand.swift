@@ -14,7 +14,7 @@ struct SubjectCommand: Noun {
             abstract: "Reject a subject's tokens and API keys, including later ones, until it is resumed.",
             discussion: """
                 OAuth clients and certificates of the same name keep working. The command lists them.
-                For a person, it also covers their address as a subject and the unnamed tokens that they created, and lists what else they created.
+                For a person or an email address, it also rejects the unnamed tokens that a rejected token created, and lists what else they created.
 
                 Example:
                   credence subject suspend customer/42 --reason 'invoice overdue'

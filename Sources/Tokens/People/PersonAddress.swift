@@ -18,20 +18,17 @@ package struct PersonAddress: Sendable {
         people = state.people(withAddress: text).filter { Self.isVisible($0.subject, to: roles) }
     }
 
-    /// The subjects that equal the address: as providers write it, in lower case, and as given if that is in use.
+    /// The subjects that equal the address in any letter case: as given, as providers write it, in lower case, and as stored
+    /// tokens and suspensions have it. It reads all of those, so do not call it on the event loop.
     package var spellings: [String] {
-        let stored: [String] = people.compactMap(\.email).flatMap { [$0, $0.lowercased()] }
-        let isInUse: Bool = state.suspension(of: text) != nil || state.tokens(ofSubject: text).contains { _ in true }
-        return Set(stored + (isInUse ? [text] : [])).filter { Self.isVisible($0, to: roles) }.sorted()
-    }
-
-    /// The subjects of stored tokens that equal the address in any letter case. It reads every stored token.
-    var storedSpellings: [String] {
         let address: String = text.lowercased()
-        let subjects: [String] = state.namedTokens.values.lazy.map(\.subject).filter {
-            $0.utf8.count == address.utf8.count && $0.lowercased() == address
+        func isSpelling(_ subject: String) -> Bool {
+            subject.utf8.count == address.utf8.count && subject.lowercased() == address
         }
-        return Set(subjects).filter { Self.isVisible($0, to: roles) }.sorted()
+        var subjects: Set<String> = Set([text, address] + people.compactMap(\.email))
+        subjects.formUnion(state.namedTokens.values.lazy.map(\.subject).filter(isSpelling))
+        subjects.formUnion(state.suspensions.values.lazy.map(\.subject).filter(isSpelling))
+        return subjects.filter { Self.isVisible($0, to: roles) }.sorted()
     }
 
     /// What to tell a user whose text has matched nothing. Nil unless it could be the address of a person who signs in.

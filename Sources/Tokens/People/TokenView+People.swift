@@ -54,11 +54,8 @@ extension TokenView {
         return acts(token, asPossiblePerson: person, aliases: aliases)
     }
 
-    /// Whether the subject is an issuer's user, or the verified address of one.
     private func isPerson(_ subject: String) -> Bool {
-        guard state.supports(.people) else { return false }
-        return state.issuer(ofPrefixedSubject: subject) != nil || state.person(subject) != nil
-            || !state.people(withAddress: subject).isEmpty
+        state.supports(.people) && (state.mayBePerson(subject) || state.person(subject) != nil)
     }
 
     /// The principals as whom the token may act. A token from before `Feature.people` has no claim for them, but has a trace.
@@ -80,7 +77,7 @@ extension TokenView {
         func isOfService(_ record: NamedTokenRecord) -> Bool {
             record.mayIssueTokens && isOfPerson(record) && !Self.isUnnamed(record)
         }
-        let records: [NamedTokenRecord] = state.administratorTokens.filter { isOfPerson($0) && Self.isUnnamed($0) }
+        let records: [NamedTokenRecord] = state.administratorTokens.filter { isOfPerson($0) && Self.needsAlias($0) }
         var aliases: Set<String> = []
         for record in records.sorted(by: { $0.trace.steps.count < $1.trace.steps.count }) {
             let alias: String = Principal.digest(of: record.subject)
@@ -96,7 +93,7 @@ extension TokenView {
     func omittedAliases(of suspension: SuspensionRecord) -> [String] {
         guard let person: String = suspension.person else { return [] }
         let subjects: [String] = state.administratorTokens.filter {
-            $0.trace.steps.first?.principal == person && Self.isUnnamed($0)
+            $0.trace.steps.first?.principal == person && Self.needsAlias($0)
                 && state.revocation(covering: $0.trace) == nil
                 && $0.trace.steps.dropFirst().allSatisfy { suspension.aliases.contains($0.principal) }
         }.map(\.subject)
@@ -113,6 +110,11 @@ extension TokenView {
         var earliestDescendant = IssuanceTrace()
         earliestDescendant.add(IssuanceTrace.Step(principal: person, index: .zero, seconds: 0))
         return state.revocation(covering: earliestDescendant) == nil ? until : nil
+    }
+
+    /// From `Feature.people`, a person's unnamed admin token has origin claims, and passes them on to what it creates.
+    private static func needsAlias(_ record: NamedTokenRecord) -> Bool {
+        isUnnamed(record) && record.originClaims == nil
     }
 
     /// An admin token is always stored, and gets a default name if it has none.

@@ -25,21 +25,21 @@ struct OtherIdentities {
         // A subject of an external issuer has the form `ISSUER:NAME`. This is nil for any other subject.
         let ownIssuer: String? = state.issuer(ofPrefixedSubject: holder.id)?.name
         let otherIssuers: [String] = state.issuers.keys.filter { $0 != ownIssuer }.sorted()
+        let followsTheft: Bool = revocation.extent != .own
         let resolver = Resolver(in: view, at: now, roles: revocation.roles)
         let address: String = state.person(holder.id)?.email ?? holder.id
         var sameAddress: [String] = [address] + PersonAddress(address, in: state).people.map(\.subject)
         if address != holder.id {
-            sameAddress += PersonAddress(address, in: state, roles: revocation.roles).storedSpellings
+            sameAddress += PersonAddress(address, in: state, roles: revocation.roles).spellings
         }
         for subject in Self.subjects(like: holder.id, of: ownIssuer, at: otherIssuers) + sameAddress
         where subject != holder.id && resolver.hasAccess(owner: subject) {
             entries.append(
                 PlanEntry(
                     kind: "owner", id: subject, summary: "The credentials of \(subject), who may be the same person",
-                    remedy: .revoke(subject, kind: .owner)))
+                    remedy: .revoke(subject, kind: .owner, options: followsTheft ? ["--with-descendants"] : [])))
         }
 
-        let followsTheft: Bool = revocation.extent != .own
         if state.authorities.values.contains(where: { followsTheft || $0.access == .administrator }) {
             warnings.append(
                 "Not covered: certificates from trusted CAs. If this owner has one, revoke it by its file or at its CA."

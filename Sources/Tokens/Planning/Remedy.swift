@@ -12,6 +12,7 @@ package enum Remedy: Sendable, Equatable {
     /// Lists entries of the audit log. If `since` is zero, the list has no start time.
     case review(kind: String? = nil, since: Int64)
     case enable(key: String)
+    case suspend(subject: String)
     case resume(subject: String)
     case rotateSecrets, resetServerCertificate, uploadServerCertificate
 
@@ -35,6 +36,7 @@ package enum Remedy: Sendable, Equatable {
             if since > 0 { line += " --since \(RFC3339.text(since))" }
             return line
         case .enable(let id): return Self.line(["token", "edit", "--enable"], id)
+        case .suspend(let subject): return Self.line(["subject", "suspend"], subject)
         case .resume(let subject): return Self.line(["subject", "resume"], subject)
         case .rotateSecrets: return "credence cluster rotate-secrets"
         case .resetServerCertificate: return "credence cluster update-certificate --reset"

@@ -31,50 +31,64 @@ package struct SuspensionRemainder: Sendable {
             // Others depend on it, so its removal is no advice for an ordinary departure.
             case let kind? where kind.isShared: return PlanEntry(kind: entry.kind, id: entry.id, summary: entry.summary)
             default:
-                let isSuspendedOwner: Bool =
-                    entry.kind == Match.Kind.owner.rawValue && view.state.suspension(of: entry.id) != nil
-                return isSuspendedOwner ? nil : entry
+                return entry.kind == Match.Kind.owner.rawValue ? Self.unlessSuspended(owner: entry, in: view) : entry
             }
         }
-        let untraced: [PlanEntry] =
-            roles == nil ? subjects.flatMap { Self.untracedTokens(of: $0, in: view, at: now) } : []
+        let untraced: [PlanEntry] = roles == nil ? Self.untracedTokens(of: subjects, in: view, at: now) : []
         // Tokens come last, as in a single plan.
         let token: String = AccessItem.Kind.token.rawValue
         stillWorks = untraced + planned.filter { $0.kind != token } + planned.filter { $0.kind == token }
         warnings = plans[0].identityWarnings
     }
 
-    private static func untracedTokens(of subject: String, in view: TokenView, at now: Int64) -> [PlanEntry] {
+    private static func unlessSuspended(owner entry: PlanEntry, in view: TokenView) -> PlanEntry? {
+        guard view.state.suspension(of: entry.id) == nil else { return nil }
+        // A shared address is suspended only with all of its people.
+        guard view.state.people(withAddress: entry.id).isEmpty else { return entry }
+        return PlanEntry(kind: entry.kind, id: entry.id, summary: entry.summary, remedy: .suspend(subject: entry.id))
+    }
+
+    /// - Parameter subjects: The person's subject, followed by the spellings of their address.
+    private static func untracedTokens(of subjects: [String], in view: TokenView, at now: Int64) -> [PlanEntry] {
+        let subject: String = subjects[0]
         guard let suspension: SuspensionRecord = view.state.suspension(of: subject) else { return [] }
-        let person: PersonRecord? = view.state.person(subject)
-        let isAddress: Bool = person == nil && !view.state.people(withAddress: subject).isEmpty
-        let isKnown: Bool = person != nil || isAddress
-        let options: [String] = (isKnown ? [] : ["--unseen"]) + ["--with-descendants"]
-        func entry(id: String, _ tokens: String) -> PlanEntry {
+        let options: [String] = (view.state.person(subject) == nil ? ["--unseen"] : []) + ["--with-descendants"]
+        func entry(id: String, _ tokens: String, revoking owner: String) -> PlanEntry {
             PlanEntry(
                 kind: "descendant_tokens", id: id,
                 summary: tokens + ". Revoking them also revokes all that this person created for others",
-                remedy: .revoke(subject, kind: .owner, options: options))
+                remedy: .revoke(owner, kind: .owner, options: options))
         }
         let ofAliases: [PlanEntry] = view.omittedAliases(of: suspension).map {
-            entry(id: $0, "Any unnamed tokens that this person issued as \($0) before feature level 9")
+            entry(
+                id: $0, "Any unnamed tokens that this person issued as \($0) before feature level 9", revoking: subject)
         }
-        guard let until: Int64 = view.unattributedTokensIssuedUntil(by: subject, at: now) else { return ofAliases }
-        // A session has origin claims, and the suspension recognizes what it issued.
-        let hadIssuingToken: Bool = view.state.tokens(ofSubject: subject).contains {
-            $0.mayIssueTokens && $0.createdAt <= until && $0.originClaims == nil
+        let times: [Int64] = subjects.compactMap { view.unattributedTokensIssuedUntil(by: $0, at: now) }
+        guard let until: Int64 = times.first, mayHaveIssuedTokens(subjects, until: until, in: view.state) else {
+            return ofAliases
         }
-        if hadIssuingToken {
-            let issued: String =
-                "Any unnamed tokens that were issued as \(subject) before the upgrade on \(RFC3339.text(until))"
-            return ofAliases + [entry(id: subject, issued)]
-        }
-        let mayAdminister: Bool = person?.scopes.contains(ScopeSet.administration) ?? !isAddress
-        guard mayAdminister else { return ofAliases }
         let earlier: String =
-            "If this person was an administrator before the upgrade on \(RFC3339.text(until)), and then gave one of their "
-            + "unnamed tokens the admin scope or a role: any unnamed tokens that were issued with it"
-        return ofAliases + [entry(id: subject, earlier)]
+            "If this person had a token with the admin scope or a role before the upgrade on \(RFC3339.text(until)), "
+            + "apart from their sessions: any unnamed tokens that were issued with it"
+        // The revocation of an address covers the person too.
+        return ofAliases + [entry(id: subject, earlier, revoking: subjects.last ?? subject)]
+    }
+
+    private static func mayHaveIssuedTokens(_ subjects: [String], until: Int64, in state: TrustState) -> Bool {
+        // A session has origin claims, and the suspension recognizes what it issued.
+        let hasStoredToken: Bool = subjects.contains { subject in
+            state.tokens(ofSubject: subject).contains {
+                $0.mayIssueTokens && $0.createdAt <= until && $0.originClaims == nil
+            }
+        }
+        if hasStoredToken { return true }
+        // An address without a sign-in is more likely that of a customer.
+        guard let person: PersonRecord = state.person(subjects[0]) else {
+            return state.issuer(ofPrefixedSubject: subjects[0]) != nil
+        }
+        // An unnamed token with a role is not stored.
+        let hasEarlierRole: Bool = state.roles.values.contains { $0.allows(.tokens) && $0.createdAt <= until }
+        return hasEarlierRole || person.scopes.contains(ScopeSet.administration)
     }
 
     /// Nil if a suspension rejects the token. An admin token is marked as such.

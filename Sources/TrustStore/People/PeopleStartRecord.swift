@@ -35,6 +35,7 @@ extension Step {
         let hasIssuingTokens: Bool = state.namedTokens.values.contains {
             $0.mayIssueTokens && state.mayBePerson($0.subject)
         }
-        if hasAdministrators || hasIssuingTokens { put(PeopleStartRecord(seconds: now)) }
+        let hasIssuingRoles: Bool = state.roles.values.contains { $0.allows(.tokens) }
+        if hasAdministrators || hasIssuingTokens || hasIssuingRoles { put(PeopleStartRecord(seconds: now)) }
     }
 }

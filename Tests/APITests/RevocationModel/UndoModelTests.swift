@@ -39,7 +39,7 @@ private final class UndoModel {
     private let seed: UInt64
     private var credentials: [ModelCredential]
     /// The issuer's user as whom a token acts, by the ID of the token.
-    private var people: [String: String] = [:]
+    private var people: [String: Set<String>] = [:]
     private var served: ServedMember { caller.served }
 
     init(_ caller: ModelCaller, seed: UInt64) async throws {
@@ -67,7 +67,8 @@ private final class UndoModel {
         guard case .token(let text) = token.secret, text.hasPrefix("eyJ") else { return }
         let isUnnamed = token.identifiers.count == 3
         guard isUnnamed, let creator = caller.credential, case .token = creator.secret else { return }
-        people[token.id] = creator.owner.hasPrefix("corp:") ? creator.owner : people[creator.id]
+        people[token.id] = people[creator.id, default: []].union(
+            creator.owner.hasPrefix("corp:") ? [creator.owner] : [])
     }
 
     func run() async throws {
@@ -152,7 +153,8 @@ private final class UndoModel {
             }
             let expected = alive.subtracting(active.flatMap(\.covered)).filter { position in
                 guard case .token = credentials[position].secret else { return true }
-                return suspended.isDisjoint(with: [credentials[position].owner, people[credentials[position].id] ?? ""])
+                let credential = credentials[position]
+                return suspended.isDisjoint(with: people[credential.id, default: []].union([credential.owner]))
             }
             let wrong = expected.symmetricDifference(try await accepted()).map { credentials[$0] }
             #expect(

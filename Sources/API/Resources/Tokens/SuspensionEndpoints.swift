@@ -46,7 +46,8 @@ enum SuspensionEndpoints {
         guard !view.isAPIKey(body.subject), !PastedToken.isWhole(in: body.subject) else {
             throw body.problem(\.subject, "is a credential and not its subject, so nothing was changed")
         }
-        let subjects: [String] = try subjects(meantBy: body.subject, isSuspended: isSuspended, in: view.state, exchange)
+        let subjects: [String] = try await subjects(
+            meantBy: body.subject, isSuspended: isSuspended, in: view.state, exchange)
         let subject: String = subjects[0]
         if case .token(let own) = exchange.caller, isSuspended,
             subjects.contains(where: { view.token(own, actsAs: $0) })
@@ -88,6 +89,9 @@ enum SuspensionEndpoints {
         }
         result.warnings =
             isKnown ? [] : ["No stored token has this subject, so the cluster cannot detect a typing error."]
+        if isSuspended, let adviceForAddress, hasStaffTokens(subject, in: view.state) {
+            result.warnings.append("This does not keep anyone from signing in. " + adviceForAddress)
+        }
         if !isSuspended, view.state.broadRevocations[RevocationTarget.name(ofSubject: subject)] != nil {
             result.warnings.append(
                 "The subject was also revoked, so its older tokens stay rejected. See `credence revoke list`.")
@@ -100,7 +104,7 @@ enum SuspensionEndpoints {
 
     /// The subject in a request. For a person, who may be given by their address, the subjects that equal that address follow.
     private static func subjects(meantBy text: String, isSuspended: Bool, in state: TrustState, _ exchange: Exchange)
-        throws(Problem) -> [String]
+        async throws(Problem) -> [String]
     {
         let roles: [RoleRecord]? = RevokeEndpoint.roles(of: exchange)
         var person: PersonRecord? = state.person(text)
@@ -111,8 +115,16 @@ enum SuspensionEndpoints {
         let others: [PersonRecord] = address.people.filter { $0.subject != subject }
         let isAnotherSuspended: Bool = others.contains { state.suspension(of: $0.subject) != nil }
         let resumesAddress: Bool = !isSuspended && state.suspension(of: subject) != nil && !isAnotherSuspended
-        guard others.isEmpty || resumesAddress else { return [subject] }
-        return [subject] + address.spellings.filter { $0 != subject }
+        let suspendsAddress: Bool = isSuspended && others.allSatisfy { state.suspension(of: $0.subject) != nil }
+        guard others.isEmpty || resumesAddress || suspendsAddress else { return [subject] }
+        guard !address.people.isEmpty else { return [subject] }
+        let spellings: [String] = try await exchange.offLoop { address.spellings }
+        return [subject] + spellings.filter { $0 != subject }
+    }
+
+    /// Whether the subject has tokens that staff would have. A customer has only API keys without administrative access.
+    private static func hasStaffTokens(_ subject: String, in state: TrustState) -> Bool {
+        state.tokens(ofSubject: subject).contains { $0.apiKey == nil || $0.mayIssueTokens }
     }
 
     private static func isKnown(_ subject: String, in state: TrustState) -> Bool {
