@@ -314,7 +314,8 @@ struct PeopleTests {
                 let actor = Actor(id: creator, method: "token", address: nil, trace: trace)
                 tokens.append(try await member.mint(request, by: actor).token)
             }
-            let later = try await kit.create(by: tokens[1])
+            let administrator = try await kit.create(by: tokens[1], ["scopes": ["admin"], "audience": .null])
+            let later = try await kit.create(by: administrator)
             _ = try await kit.send("POST", "/1.0/subjects/suspend", ["subject": "corp:pat"])
             #expect(try await kit.working(tokens[0], tokens[1], tokens[2], later).allSatisfy { $0 == (name != nil) })
         }
@@ -359,6 +360,28 @@ struct PeopleTests {
             for (request, status) in zip(requests, [404, 200, 200]) {
                 #expect(try await kit.send("POST", "/1.0/subjects/suspend", request).status == status, "\(request)")
             }
+        }
+    }
+
+    @Test("a role's suspension of an address ends no admin token, and no token of another team")
+    func roleSuspendsAddress() async throws {
+        try await StaffKit.with { kit in
+            let roles = RoleKit(served: kit.served)
+            _ = try await roles.holder(of: RoleKit.shop)
+            let holder = try await roles.holder(of: RoleKit.shop, ["name": "mail", "subjects": ["*@example.com"]])
+            func suspend(_ subject: JSON) async throws -> Int {
+                let body: JSON = ["subject": subject, "unseen": true]
+                return try await kit.served.send("POST", "/1.0/subjects/suspend", body, token: holder).status
+            }
+            let ofShop = try await kit.create(by: kit.served.mint("backend@example.com", ["role:shop"]))
+            #expect(try await suspend("backend@example.com") == 200)
+
+            try await kit.signIn("pat")
+            let earlier = try await kit.served.mint("pat@example.com", ["admin"])
+            let administrator = try await kit.create(by: earlier, ["scopes": ["admin"], "audience": .null])
+            try await kit.served.revoke(earlier)
+            #expect(try await suspend("pat@example.com") == 403)
+            #expect(try await kit.working(ofShop, administrator) == [true, true])
         }
     }
 

@@ -29,8 +29,12 @@ extension TokenView {
     }
 
     /// The change that suspends a subject. For a person, it also covers the tokens that act as them.
-    package func suspending(_ subject: String, reason: String?) -> SuspendSubject {
-        guard isPerson(subject) else { return SuspendSubject(subject, reason: reason) }
+    ///
+    /// - Parameter isByRole: An address without a sign-in may be a service, whose tokens are outside the role's subjects.
+    package func suspending(_ subject: String, reason: String?, isByRole: Bool = false) -> SuspendSubject {
+        let isUnknownAddress: Bool =
+            state.issuer(ofPrefixedSubject: subject) == nil && state.people(withAddress: subject).isEmpty
+        guard isPerson(subject), !(isByRole && isUnknownAddress) else { return SuspendSubject(subject, reason: reason) }
         let person: String = Principal.digest(of: subject)
         return SuspendSubject(subject, reason: reason, person: person, aliases: aliases(of: person))
     }
@@ -77,7 +81,9 @@ extension TokenView {
         func isOfService(_ record: NamedTokenRecord) -> Bool {
             record.mayIssueTokens && isOfPerson(record) && !Self.isUnnamed(record)
         }
-        let records: [NamedTokenRecord] = state.administratorTokens.filter { isOfPerson($0) && Self.needsAlias($0) }
+        let records: [NamedTokenRecord] = state.administratorTokens.filter {
+            isOfPerson($0) && Self.needsAlias($0, of: person)
+        }
         var aliases: Set<String> = []
         for record in records.sorted(by: { $0.trace.steps.count < $1.trace.steps.count }) {
             let alias: String = Principal.digest(of: record.subject)
@@ -93,7 +99,7 @@ extension TokenView {
     func omittedAliases(of suspension: SuspensionRecord) -> [String] {
         guard let person: String = suspension.person else { return [] }
         let subjects: [String] = state.administratorTokens.filter {
-            $0.trace.steps.first?.principal == person && Self.needsAlias($0)
+            $0.trace.steps.first?.principal == person && Self.needsAlias($0, of: person)
                 && state.revocation(covering: $0.trace) == nil
                 && $0.trace.steps.dropFirst().allSatisfy { suspension.aliases.contains($0.principal) }
         }.map(\.subject)
@@ -112,9 +118,11 @@ extension TokenView {
         return state.revocation(covering: earliestDescendant) == nil ? until : nil
     }
 
-    /// From `Feature.people`, a person's unnamed admin token has origin claims, and passes them on to what it creates.
-    private static func needsAlias(_ record: NamedTokenRecord) -> Bool {
-        isUnnamed(record) && record.originClaims == nil
+    /// False for a session, and for a token that names the person in the claim that it passes on.
+    private static func needsAlias(_ record: NamedTokenRecord, of person: String) -> Bool {
+        guard isUnnamed(record), Principal.digest(of: record.subject) != person else { return false }
+        let claims: JSONObject? = record.originClaims.flatMap { try? JSON(parsing: $0) }?.objectValue
+        return !TokenLineage(ofNodeToken: claims ?? [:]).people.contains(person)
     }
 
     /// An admin token is always stored, and gets a default name if it has none.

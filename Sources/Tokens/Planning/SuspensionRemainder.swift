@@ -70,8 +70,16 @@ package struct SuspensionRemainder: Sendable {
         let earlier: String =
             "If this person had a token with the admin scope or a role before the upgrade on \(RFC3339.text(until)), "
             + "apart from their sessions: any unnamed tokens that were issued with it"
-        // The revocation of an address covers the person too.
-        return ofAliases + [entry(id: subject, earlier, revoking: subjects.last ?? subject)]
+        let addresses: [String] = Array(subjects.dropFirst())
+        // The revocation of an address covers its person and all spellings, unless several people share it.
+        if let address: String = addresses.last, view.state.people(withAddress: address).count == 1 {
+            return ofAliases + [entry(id: subject, earlier, revoking: address)]
+        }
+        let stored: [String] = addresses.filter { view.state.tokens(ofSubject: $0).contains { _ in true } }
+        let owners: [String] = ([subject] + stored).filter {
+            view.unattributedTokensIssuedUntil(by: $0, at: now) != nil
+        }
+        return ofAliases + owners.map { entry(id: $0, earlier, revoking: $0) }
     }
 
     private static func mayHaveIssuedTokens(_ subjects: [String], until: Int64, in state: TrustState) -> Bool {

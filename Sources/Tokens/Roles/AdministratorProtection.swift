@@ -17,6 +17,10 @@ extension TokenView {
             return hasAdminToken(at: now) { $0.id == removal.id }
         case let suspension as SuspendSubject:
             return administers(subject: suspension.subject, at: now)
+                || hasAdminToken(at: now) { record in
+                    StoredTokenRules.token(of: record, in: self, at: now).map { token($0, actsAs: suspension.subject) }
+                        ?? false
+                }
         case let revocation as Revoke:
             if case .subject(let subject, _) = revocation.target { return administers(subject: subject, at: now) }
             guard case .certificate(let fingerprint) = revocation.target else { return false }

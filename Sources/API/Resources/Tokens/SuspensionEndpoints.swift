@@ -54,9 +54,10 @@ enum SuspensionEndpoints {
         {
             throw .conflict("this is your own subject, and you could not resume it; use another credential")
         }
+        let isByRole: Bool = RevokeEndpoint.roles(of: exchange) != nil
         let requested: [any Change] = subjects.map { subject in
             guard isSuspended else { return ResumeSubject(subject, reason: body.reason) }
-            return view.suspending(subject, reason: body.reason)
+            return view.suspending(subject, reason: body.reason, isByRole: isByRole)
         }
         let acting: Exchange = try await RoleAccess(exchange: exchange).acting(.revoke, making: requested)
         let isKnown: Bool = isKnown(subject, in: view.state)
@@ -89,7 +90,7 @@ enum SuspensionEndpoints {
         }
         result.warnings =
             isKnown ? [] : ["No stored token has this subject, so the cluster cannot detect a typing error."]
-        if isSuspended, let adviceForAddress, hasStaffTokens(subject, in: view.state) {
+        if isSuspended, let adviceForAddress, !isKnown || hasStaffTokens(subject, in: view.state) {
             result.warnings.append("This does not keep anyone from signing in. " + adviceForAddress)
         }
         if !isSuspended, view.state.broadRevocations[RevocationTarget.name(ofSubject: subject)] != nil {
